@@ -16,6 +16,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         "changes",
         "access",
         "databases",
+        "issuers",
     ]
     .map(|name| format!("proto/kotoba/v1/{name}.proto"));
     println!("cargo:rerun-if-changed=proto");

@@ -14,10 +14,11 @@ static PUBLIC: LazyLock<Client> = LazyLock::new(|| Client::new(None, None).expec
 
 /// By default a client is anonymous, and uses TLS for `https://` addresses.
 ///
-/// An address without a scheme gets TLS where there are certificates, or where a password would leave the machine.
+/// An address without a scheme gets TLS where there are certificates, or where a password or a token would leave the machine.
 #[derive(Clone, Default)]
 pub struct Credentials {
     password: Option<(String, String)>,
+    token: Option<String>,
     database: Option<HeaderValue>,
     tls: Option<Client>,
     /// Of addresses that name none.
@@ -28,6 +29,22 @@ impl Credentials {
     pub fn with_password(self, user: impl Into<String>, password: impl Into<String>) -> Self {
         let password = Some((user.into(), password.into()));
         Credentials { password, ..self }
+    }
+
+    /// Logs in with a JSON Web Token instead of a password. After it has expired, connect again with a new one.
+    ///
+    /// # Errors
+    /// `Invalid` where the text has characters that no token has.
+    pub fn with_token(self, token: &str) -> Result<Self, ClusterError> {
+        if token.is_empty() || !token.bytes().all(|byte| byte.is_ascii_graphic()) {
+            return Err(ClusterError::Invalid(
+                "the token is empty, or is not one line of ASCII without spaces".to_owned(),
+            ));
+        }
+        Ok(Credentials {
+            token: Some(token.to_owned()),
+            ..self
+        })
     }
 
     /// Chooses the database of operations, queries and statements. Otherwise they reach the user's home database.
@@ -70,9 +87,14 @@ impl Credentials {
         self.password.as_ref().map(|(user, password)| (&**user, &**password))
     }
 
+    pub fn token(&self) -> Option<&str> {
+        self.token.as_deref()
+    }
+
     /// None where the address is dialled without TLS.
     pub fn tls_for(&self, address: &str) -> Option<&Client> {
-        let by_default = self.tls.is_some() || (self.password.is_some() && !is_loopback(address));
+        let has_secret = self.password.is_some() || self.token.is_some();
+        let by_default = self.tls.is_some() || (has_secret && !is_loopback(address));
         let has_tls = is_https(address).or(self.is_https).unwrap_or(by_default);
         has_tls.then(|| self.tls.as_ref().unwrap_or_else(|| &PUBLIC))
     }
@@ -108,9 +130,15 @@ impl Credentials {
     }
 
     fn authorization(&self) -> Option<HeaderValue> {
-        let (user, password) = self.password()?;
-        let encoded = data_encoding::BASE64.encode(format!("{user}:{password}").as_bytes());
-        let mut value = HeaderValue::try_from(format!("Basic {encoded}")).expect("base64 fits a header");
+        let basic = |(user, password)| {
+            format!(
+                "Basic {}",
+                data_encoding::BASE64.encode(format!("{user}:{password}").as_bytes())
+            )
+        };
+        let bearer = self.token().map(|token| format!("Bearer {token}"));
+        let text = bearer.or_else(|| self.password().map(basic))?;
+        let mut value = HeaderValue::try_from(text).expect("visible ASCII fits a header");
         value.set_sensitive(true);
         Some(value)
     }

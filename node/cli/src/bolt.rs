@@ -110,9 +110,10 @@ impl Connection {
             // Without this patch, a time in the hour that occurs twice does not say which of the two it is.
             hello.insert("patch_bolt".to_owned(), Value::List(vec!["utc".into()]));
         }
-        let token = match credentials.password() {
-            Some((user, password)) => vec![("scheme", "basic"), ("principal", user), ("credentials", password)],
-            None => vec![("scheme", "none")],
+        let token = match (credentials.token(), credentials.password()) {
+            (Some(token), _) => vec![("scheme", "bearer"), ("credentials", token)],
+            (None, Some((user, password))) => vec![("scheme", "basic"), ("principal", user), ("credentials", password)],
+            (None, None) => vec![("scheme", "none")],
         };
         let token = Metadata::from_iter(token.into_iter().map(|(key, text)| (key.to_owned(), text.into())));
         let requests = if self.version.has_logon() {

@@ -222,6 +222,7 @@ impl SourceLogin {
         let login = LoginArgs {
             user: self.source_user.clone(),
             password_file: self.source_password_file.clone(),
+            token_file: None,
             ca: self.source_ca.clone(),
             cert: self.source_cert.clone(),
             key: self.source_key.clone(),

@@ -24,6 +24,7 @@ mod health;
 mod hint;
 mod history;
 mod id;
+mod issuer;
 mod load;
 mod login;
 mod member;
@@ -164,6 +165,8 @@ pub enum Command {
     User(access::UserCommand),
     Access(access::AccessArgs),
     #[command(subcommand)]
+    Issuer(issuer::IssuerCommand),
+    #[command(subcommand)]
     Cert(cert::CertCommand),
     Events(events::EventsArgs),
     WhoAmI(who_am_i::WhoAmIArgs),
@@ -237,6 +240,7 @@ impl Command {
         match self {
             Command::User(command) => access::run_user(command, client, output).await,
             Command::Access(args) => access::run_access(args, client, output).await,
+            Command::Issuer(command) => issuer::run(command, client, output).await,
             Command::Cert(command) => cert::run(command, output),
             Command::Shell(args) => shell::run(args, client, output).await,
             Command::Query(args) => match query::run(args, client, output).await? {

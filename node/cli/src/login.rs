@@ -40,6 +40,16 @@ pub struct LoginArgs {
         help_heading = "Login"
     )]
     pub(crate) password_file: Option<PathBuf>,
+    /// Log in with the JSON Web Token in this file
+    #[arg(
+        id = "login.token_file",
+        long = "token-file",
+        global = true,
+        value_name = "FILE",
+        env = "KOTOBA_TOKEN_FILE",
+        help_heading = "Login"
+    )]
+    pub(crate) token_file: Option<PathBuf>,
     /// Use TLS, and trust this CA instead of the public ones
     #[arg(
         id = "login.ca",
@@ -99,12 +109,18 @@ impl LoginArgs {
         let credentials = self
             .certificates(tls_dir)
             .map_err(|error| CliError::Usage(error_chain(&error)))?;
-        let Some(user) = self.user.as_ref().filter(|user| !user.is_empty()) else {
-            return Ok(credentials);
+        let user = match (self.user.as_ref().filter(|user| !user.is_empty()), &self.token_file) {
+            (None, None) => return Ok(credentials),
+            (None, Some(file)) => return Ok(credentials.with_token(read_secret(file)?.trim())?),
+            (Some(_), Some(_)) => {
+                return Err(CliError::Usage(
+                    "give either --user or --token-file, but not both".to_owned(),
+                ));
+            }
+            (Some(user), None) => user,
         };
         let password = match (&self.password_file, std::env::var(variable)) {
-            (Some(file), _) => text_file::read(file)
-                .map_err(|error| CliError::Usage(format!("cannot read {}: {error}", file.display())))?,
+            (Some(file), _) => read_secret(file)?,
             (None, Ok(password)) => password,
             (None, Err(_)) if io::stdin().is_terminal() => ask(&format!("Password of {user}: "))?,
             (None, Err(_)) => {
@@ -136,6 +152,10 @@ impl LoginArgs {
             None => Ok(Credentials::default()),
         }
     }
+}
+
+fn read_secret(file: &Path) -> Result<String, CliError> {
+    text_file::read(file).map_err(|error| CliError::Usage(format!("cannot read {}: {error}", file.display())))
 }
 
 /// From a terminal twice, or from a pipe.

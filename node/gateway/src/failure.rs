@@ -45,6 +45,7 @@ pub mod code {
     pub const CONSTRAINT_DROP_FAILED: &str = "Neo.DatabaseError.Schema.ConstraintDropFailed";
     pub const CONSTRAINT_CREATION_FAILED: &str = "Neo.DatabaseError.Schema.ConstraintCreationFailed";
     pub const UNAUTHORIZED: &str = "Neo.ClientError.Security.Unauthorized";
+    pub const TOKEN_EXPIRED: &str = "Neo.ClientError.Security.TokenExpired";
     pub const FORBIDDEN: &str = "Neo.ClientError.Security.Forbidden";
     pub const RATE_LIMIT: &str = "Neo.ClientError.Security.AuthenticationRateLimit";
     pub const EXTERNAL_RESOURCE: &str = "Neo.ClientError.Statement.ExternalResourceFailed";

@@ -5,7 +5,9 @@
 mod login;
 mod passwords;
 mod privileges;
+mod signatures;
 pub mod table;
+mod tokens;
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -16,7 +18,9 @@ use kotoba_tls::Identity;
 pub use self::login::Login;
 use self::passwords::{Passwords, Verdict};
 pub use self::passwords::{as_meant, is_own_hash};
+pub use self::signatures::read_key_set;
 use self::table::{BOOTSTRAP, Call, IMPERSONATION, Need};
+use self::tokens::{Bearer, Token, TokenFault};
 use crate::audit::{ANONYMOUS, Entry, Event};
 use crate::listen::ConnectionHandle;
 use crate::member::Process;
@@ -34,8 +38,12 @@ pub enum Refusal {
     NoLogin,
     #[error("the user or the password is wrong: an admin sets them with `kotoba user set`, or in spec.access")]
     WrongPassword,
-    #[error("the login is not understood, since only the scheme basic is supported: {HOW_TO_LOG_IN}")]
+    #[error("the login is not understood, since only the schemes basic and bearer are supported: {HOW_TO_LOG_IN}")]
     Unreadable,
+    #[error("the token is refused, because {0}")]
+    Token(TokenFault),
+    #[error("the token has expired: log in again with a new one")]
+    TokenExpired,
     #[error("too many logins from this address have failed or are under way: try again in {} s", .0.as_secs() + 1)]
     Later(Duration),
     #[error(
@@ -84,6 +92,8 @@ pub struct Caller {
     authorizer: Arc<Authorizer>,
     connection: Arc<ConnectionHandle>,
     login: Login,
+    /// What the token of the login says, if it has one.
+    bearer: Option<Arc<Bearer>>,
     principal: Principal,
     /// The name of the admin who acts as the principal.
     impersonated_by: Option<String>,
@@ -104,6 +114,8 @@ enum Principal {
         name: String,
         role: Role,
     },
+    /// The subject of a token that is bound to no user. Its groups give its roles.
+    Subject(Arc<Bearer>),
 }
 
 impl Authorizer {
@@ -151,6 +163,7 @@ impl Authorizer {
         call: Call,
     ) -> Result<Caller, Refusal> {
         let caller = self.identify(connection, login, call).await?;
+        caller.check_expiry(call)?;
         caller.check(call).map(|()| caller)
     }
 
@@ -171,6 +184,7 @@ impl Authorizer {
             authorizer: self.clone(),
             connection,
             login,
+            bearer: None,
             principal: Principal::Anonymous,
             impersonated_by: None,
             judged_by: catalogue.as_ref().map(Arc::downgrade).unwrap_or_default(),
@@ -182,7 +196,7 @@ impl Authorizer {
         // The gateway opens when the catalogue here has caught up.
         let is_current = running.is_some_and(|running| running.has_gateway());
         match caller.authenticate(access, is_current, call).await {
-            Ok(Principal::Anonymous | Principal::User { .. })
+            Ok(Principal::Anonymous | Principal::User { .. } | Principal::Subject(_))
                 if !is_current && call.need != Need::Status && call != BOOTSTRAP =>
             {
                 Err(Refusal::Starting)
@@ -217,6 +231,39 @@ impl Caller {
             Login::Password(_) if !self.may_send_passwords() => Err(Refusal::NoTls("passwords")),
             Login::Password(_) if !is_current && access.users.is_empty() => Err(Refusal::Starting),
             Login::Password(pair) => self.by_password(access, &pair.0, &pair.1, call).await,
+            Login::Token(_) if !self.may_send_passwords() => Err(Refusal::NoTls("tokens")),
+            Login::Token(_) if !is_current => Err(Refusal::Starting),
+            Login::Token(token) => self.by_token(access, &token, call),
+        }
+    }
+
+    fn by_token(&mut self, access: &Access, token: &Token, call: Call) -> Result<Principal, Refusal> {
+        let bearer = token.verify(&access.issuers).map_err(Refusal::Token)?;
+        let issuer = access.issuers.get(&bearer.issuer);
+        let bound = issuer.and_then(|issuer| {
+            access
+                .users
+                .get_key_value(issuer.users_of_subjects.get(&bearer.subject)?)
+        });
+        self.principal = match bound {
+            Some((name, user)) => Principal::User {
+                name: name.clone(),
+                role: user.role,
+            },
+            None => Principal::Subject(bearer.clone()),
+        };
+        if !bearer.has_expired() {
+            self.note_login(blake3::hash(bearer.name.as_bytes()), call);
+        }
+        self.bearer = Some(bearer);
+        Ok(self.principal.clone())
+    }
+
+    /// A token must be valid when a request or a transaction begins, but not until its end.
+    pub fn check_expiry(&self, call: Call) -> Result<(), Refusal> {
+        match self.bearer.as_ref().is_some_and(|bearer| bearer.has_expired()) {
+            true => Err(self.refuse(call, Refusal::TokenExpired)),
+            false => Ok(()),
         }
     }
 
@@ -364,6 +411,9 @@ impl Caller {
                 Principal::User { name, role } => {
                     need.is_met_by(*role) || (need.is_met_by(Role::Writer) && self.has_granted_roles(name))
                 }
+                Principal::Subject(_) => self.mapped_roles().iter().flatten().any(|role| {
+                    need.is_met_by(Role::Writer) || Role::granted_as(role).is_some_and(|own| need.is_met_by(own))
+                }),
             }
     }
 
@@ -378,6 +428,7 @@ impl Caller {
             Principal::Member => "(member)",
             Principal::Operator => "(operator)",
             Principal::User { name, .. } => name,
+            Principal::Subject(bearer) => &bearer.name,
         }
     }
 
@@ -390,7 +441,7 @@ impl Caller {
     pub async fn revoked(self, call: Call, looks_every: Duration) {
         loop {
             tokio::time::sleep(looks_every).await;
-            if self.confirm(call).await.is_err() {
+            if self.confirm(call).await.and_then(|()| self.check_expiry(call)).is_err() {
                 return;
             }
         }
@@ -414,6 +465,7 @@ impl Caller {
         }
         let by = match (&self.login, &self.principal) {
             (Login::Password(_), _) if self.anonymous != Role::Admin => "password",
+            (Login::Token(_), _) if self.anonymous != Role::Admin => "token",
             (_, Principal::Anonymous) => "nothing",
             _ => "certificate",
         };

@@ -1,5 +1,7 @@
 //! What a caller may do in each database. The answers follow this member's catalogue as it is at the moment of the question.
 
+use std::collections::BTreeSet;
+
 use kotoba_graph::limits::shortened;
 use kotoba_state::meta::{Actions, DEFAULT_DATABASE, Privileges, Role};
 
@@ -19,7 +21,15 @@ impl Caller {
             Principal::User { name, role } if name == BACKUP_JOB => (*role, Privileges::default()),
             Principal::User { name, .. } => {
                 let role = access.users.get(name).map_or(Role::None, |user| user.role);
-                (role, access.roles.privileges_in(name, database))
+                (
+                    role,
+                    access.roles.privileges_in(access.roles.granted_to(name), database),
+                )
+            }
+            Principal::Subject(bearer) => {
+                let issuer = access.issuers.get(&bearer.issuer).into_iter();
+                let roles = issuer.flat_map(|issuer| issuer.roles_of(&bearer.groups));
+                (Role::None, access.roles.privileges_in(roles, database))
             }
         };
         let anonymous = access.anonymous.unwrap_or(self.anonymous);
@@ -55,6 +65,23 @@ impl Caller {
         profile.is_some_and(|profile| !profile.roles.is_empty())
     }
 
+    /// Returns the roles of a token's groups. It returns none for any other caller, also for a token that is bound to a user.
+    pub fn mapped_roles(&self) -> Option<BTreeSet<String>> {
+        let Principal::Subject(bearer) = &self.principal else {
+            return None;
+        };
+        let catalogue = self.authorizer.catalogue()?;
+        Some(
+            catalogue
+                .access
+                .issuers
+                .get(&bearer.issuer)?
+                .roles_of(&bearer.groups)
+                .cloned()
+                .collect(),
+        )
+    }
+
     /// Returns the name that a request has given, or else that of the caller's home database.
     pub fn chosen_database(&self, named: Option<&str>) -> String {
         let home = || {
@@ -67,8 +94,17 @@ impl Caller {
 
     /// None for an anonymous client, a member and the operator.
     pub fn user(&self) -> Option<kotoba_cypher::User> {
-        let Principal::User { name, role } = &self.principal else {
-            return None;
+        let (name, role) = match &self.principal {
+            Principal::User { name, role } => (name, role),
+            Principal::Subject(bearer) => {
+                let roles = self.mapped_roles().into_iter().flatten().collect();
+                return Some(kotoba_cypher::User {
+                    name: bearer.name.clone(),
+                    roles,
+                    home: None,
+                });
+            }
+            Principal::Anonymous | Principal::Member | Principal::Operator => return None,
         };
         let catalogue = self.authorizer.catalogue()?;
         let profile = catalogue.access.roles.profiles.get(name);

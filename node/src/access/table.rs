@@ -61,7 +61,7 @@ pub const PRIVILEGE: Call = quiet("Privilege", Need::Read);
 
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 72] = [
+pub const GRPC: [Call; 76] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -101,6 +101,10 @@ pub const GRPC: [Call; 72] = [
     quiet("/kotoba.v1.AccessService/SetUser", Need::Admin),
     quiet("/kotoba.v1.AccessService/RemoveUser", Need::Admin),
     quiet("/kotoba.v1.AccessService/SetPolicy", Need::Admin),
+    quiet("/kotoba.v1.IssuerService/SetIssuer", Need::Admin),
+    quiet("/kotoba.v1.IssuerService/SetIssuerKeys", Need::Admin),
+    quiet("/kotoba.v1.IssuerService/RemoveIssuer", Need::Admin),
+    quiet("/kotoba.v1.IssuerService/ListIssuers", Need::Admin),
     call("/kotoba.v1.AdminService/WhoAmI", Need::Status),
     BOOTSTRAP,
     call("/kotoba.v1.AdminService/Rebalance", Need::Admin),

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
+use kotoba_graph::change::time_text;
 use kotoba_proto::v1::{self, SecurityStatus};
-use kotoba_state::meta::{Access, ClientTls, Role};
+use kotoba_state::meta::{Access, ClientTls, Role, SigningKeys};
 use kotoba_tls::Clock;
 use tracing::warn;
 
@@ -14,6 +15,7 @@ use crate::config::Config;
 use crate::listen::Certificates;
 
 const RELOAD_EVERY: Duration = Duration::from_secs(2);
+const KEYS_OLD_AFTER: Duration = Duration::from_secs(60 * 60);
 const EXPIRY_TOLD_BEFORE: Duration = Duration::from_secs(14 * 24 * 60 * 60);
 
 pub(super) fn load_certificates(config: &Config, audit: Arc<Audit>) -> Result<Arc<Certificates>, kotoba_tls::Error> {
@@ -56,7 +58,7 @@ impl Process {
         self.certificates.members_require_tls()
     }
 
-    /// What is wrong with this member's certificates or its audit log, with what to do.
+    /// What is wrong with this member's certificates, its audit log or the keys of issuers, with what to do.
     pub fn security_findings(&self) -> impl Iterator<Item = String> {
         let (address, now) = (
             &self.config.peer_advertise,
@@ -73,8 +75,26 @@ impl Process {
             .audit
             .fault()
             .map(|fault| format!("{address} loses lines of its audit log ({fault}): make access.audit_file writable"));
-        ending.into_iter().chain(fault).chain(audit)
+        let catalogue = self.started().map(|running| running.catalogue.get());
+        let issuers = catalogue.iter().flat_map(|catalogue| &catalogue.access.issuers);
+        let keys = Vec::from_iter(issuers.filter_map(|(name, issuer)| finding_of_keys(name, &issuer.keys, now)));
+        ending.into_iter().chain(fault).chain(audit).chain(keys)
     }
+}
+
+fn finding_of_keys(issuer: &str, keys: &SigningKeys, now: Duration) -> Option<String> {
+    if keys.all.is_empty() {
+        return Some(format!(
+            "the issuer {issuer} has no keys: run `kotoba issuer sync {issuer}`"
+        ));
+    }
+    let fetched_ms = keys
+        .fetched_ms
+        .filter(|fetched| Duration::from_millis(*fetched) + KEYS_OLD_AFTER < now)?;
+    Some(format!(
+        "the keys of the issuer {issuer} were last fetched at {}: keep `kotoba issuer sync {issuer}` running",
+        time_text(fetched_ms)
+    ))
 }
 
 pub(super) fn status(access: &Access, anonymous_by_settings: Role) -> SecurityStatus {

@@ -192,7 +192,12 @@ impl ClientEndpoint {
         caller.hash(password).await.ok_or_else(busy)
     }
 
-    async fn change(&self, extensions: &Extensions, change: AccessChange, detail: &str) -> Result<(), Status> {
+    pub(super) async fn change(
+        &self,
+        extensions: &Extensions,
+        change: AccessChange,
+        detail: &str,
+    ) -> Result<(), Status> {
         let (caller, call) = caller_of(extensions)?.clone();
         self.change_as(caller, call, change, detail).await
     }

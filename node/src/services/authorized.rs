@@ -123,6 +123,8 @@ pub fn refusal_status(process: &Process, refusal: &Refusal) -> Status {
         | Refusal::Suspended
         | Refusal::Unreadable
         | Refusal::NoTls(_)
+        | Refusal::Token(_)
+        | Refusal::TokenExpired
         | Refusal::BootstrapWithoutTls => Code::Unauthenticated,
     };
     refused(code, refusal.to_string())
@@ -154,7 +156,9 @@ pub fn refusal_failure(process: &Process, refusal: &Refusal) -> Failure {
         | Refusal::Suspended
         | Refusal::Unreadable
         | Refusal::NoTls(_)
+        | Refusal::Token(_)
         | Refusal::BootstrapWithoutTls => code::UNAUTHORIZED,
+        Refusal::TokenExpired => code::TOKEN_EXPIRED,
     };
     Failure::new(code, refusal)
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use futures::TryStreamExt;
 use kotoba_gateway::{DatabaseRestore, Gateway};
-use kotoba_proto::cluster::DATABASE_KEY;
+use kotoba_proto::calls::DATABASE_KEY;
 use kotoba_proto::error::status;
 use kotoba_proto::v1::database_service_server::DatabaseService;
 use kotoba_proto::v1::error_detail::Kind;

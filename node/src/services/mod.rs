@@ -17,6 +17,7 @@ mod failures;
 mod footprint;
 mod health;
 mod home_slots;
+mod issuers;
 mod joining;
 mod leaving;
 mod metered;
@@ -44,6 +45,7 @@ use kotoba_proto::v1::backup_service_server::BackupServiceServer;
 use kotoba_proto::v1::call_service_server::CallServiceServer;
 use kotoba_proto::v1::change_service_server::ChangeServiceServer;
 use kotoba_proto::v1::database_service_server::DatabaseServiceServer;
+use kotoba_proto::v1::issuer_service_server::IssuerServiceServer;
 use kotoba_proto::v1::peer_service_server::PeerServiceServer;
 use kotoba_proto::v1::replay_service_server::ReplayServiceServer;
 use tokio::net::TcpListener;
@@ -130,6 +132,7 @@ pub async fn serve_clients(
     let replay = ReplayServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_PART_MESSAGE_BYTES);
     let access = AccessServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_ADMIN_MESSAGE_BYTES);
     let databases = DatabaseServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_ADMIN_MESSAGE_BYTES);
+    let issuers = IssuerServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_ADMIN_MESSAGE_BYTES);
     let service = ClusterServiceServer::new(Metered::new(endpoint, metrics.requests.clone()))
         .max_decoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES)
         .max_encoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES);
@@ -148,6 +151,7 @@ pub async fn serve_clients(
         name_of(&replay),
         name_of(&access),
         name_of(&databases),
+        name_of(&issuers),
     ];
     let health = HealthServer::new(HealthEndpoint {
         process: process.clone(),
@@ -165,6 +169,7 @@ pub async fn serve_clients(
         .add_service(service)
         .add_service(authorized(&authorizer, access))
         .add_service(authorized(&authorizer, databases))
+        .add_service(authorized(&authorizer, issuers))
         .add_service(authorized(&authorizer, backups))
         .add_service(authorized(&authorizer, changes))
         .add_service(authorized(&authorizer, replay))

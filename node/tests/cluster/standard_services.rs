@@ -123,6 +123,7 @@ fn each_port_lists_the_services_that_it_has() {
                 "kotoba.v1.ChangeService",
                 "kotoba.v1.ClusterService",
                 "kotoba.v1.DatabaseService",
+                "kotoba.v1.IssuerService",
                 "kotoba.v1.ReplayService",
             ]
         );

@@ -128,13 +128,18 @@ fn members_of_level_2_are_rolled_to_this_build_and_back_and_finished_under_a_wri
         add_batch(&cluster, 4).await;
         let german = "CREATE FULLTEXT INDEX german FOR (d:Document) ON EACH [d.title] \
                       OPTIONS {indexConfig: {`fulltext.analyzer`: 'german'}}";
-        let refusal = cluster.rows(german).await.unwrap_err();
-        assert!(refusal.contains("until the upgrade is finished"), "{refusal}");
+        let of_level_3 = [german, "CREATE DATABASE shop", "CREATE ROLE clerk"];
+        for statement in of_level_3 {
+            let refusal = cluster.rows(statement).await.unwrap_err();
+            assert!(refusal.contains("until the upgrade is finished"), "{refusal}");
+        }
         roll(&mut cluster, &released.path).await;
         assert_batches(&cluster, 4).await;
 
         finish(&mut cluster, clients).await;
-        cluster.rows(german).await.unwrap();
+        for statement in of_level_3.into_iter().chain(["USE shop CREATE (:Row)"]) {
+            cluster.rows(statement).await.unwrap();
+        }
         assert_batches(&cluster, 4).await;
         assert_constraints(&cluster).await;
         // The change stream has each row once, whichever build has recorded it.

@@ -23,6 +23,8 @@ use crate::MAX_MESSAGE_BYTES;
 use crate::v1::CallFrame;
 use crate::v1::call_service_client::CallServiceClient;
 
+/// This header chooses the database of a call.
+pub const DATABASE_KEY: &str = "kotoba-database";
 /// Between attempts to open a stream: calls meanwhile are ordinary ones, and find out what is wrong.
 const OPEN_AGAIN_AFTER: Duration = Duration::from_millis(200);
 /// One answer of the largest size, and what shares its frame.
@@ -146,9 +148,7 @@ impl Service<http::Request<Body>> for CallChannel {
 
     fn call(&mut self, mut request: http::Request<Body>) -> Self::Future {
         if let Some(database) = &self.database {
-            request
-                .headers_mut()
-                .insert(crate::cluster::DATABASE_KEY, database.clone());
+            request.headers_mut().insert(DATABASE_KEY, database.clone());
         }
         let session = match request.extensions().get::<Ordinary>() {
             Some(Ordinary) => None,

@@ -13,9 +13,6 @@ use crate::v1::{
     GetDatabaseResponse, RestoreRecordsRequest,
 };
 
-/// This header chooses the database of a call.
-pub const DATABASE_KEY: &str = "kotoba-database";
-
 /// `DatabaseService` of databases.proto, which describes the calls.
 #[derive(Clone)]
 pub struct DatabaseCalls(pub KotobaCluster);

@@ -146,6 +146,7 @@ impl Migration {
         let login = LoginArgs {
             user: args.from_user.clone().or(has_password.then(|| "neo4j".to_owned())),
             password_file: args.from_password_file.clone(),
+            token_file: None,
             ca: args.from_ca.clone(),
             cert: None,
             key: None,

@@ -40,7 +40,7 @@ pub async fn list(
     };
     let (mut rows, mut commands) = (Vec::new(), BTreeSet::new());
     for name in &names {
-        for (role, of_role) in roles_behind(&catalogue.access, name, of_users) {
+        for (role, of_role) in roles_behind(caller, &catalogue.access, name, of_users) {
             for entry in entries(of_users.then_some(name), &role, &of_role) {
                 let command = entry.command(verb == Some(PrivilegeVerb::RevokeBoth));
                 if verb.is_none() || commands.insert(command.clone()) {
@@ -53,10 +53,13 @@ pub async fn list(
 }
 
 /// Returns a role, or the roles of a user, with their privileges.
-fn roles_behind(access: &Access, name: &str, is_user: bool) -> Vec<(String, RolePrivileges)> {
+fn roles_behind(caller: &Caller, access: &Access, name: &str, is_user: bool) -> Vec<(String, RolePrivileges)> {
     let with_privileges = |role: &str| Some((role.to_owned(), access.roles.privileges_of(role)?));
     if !is_user {
         return Vec::from_iter(with_privileges(name));
+    }
+    if let Some(mapped) = caller.mapped_roles().filter(|_| name == caller.name()) {
+        return mapped.iter().filter_map(|role| with_privileges(role)).collect();
     }
     let own = access.users.get(name).map(|user| {
         let ((database, granted), denied) = (user.role.privileges(), Actions::NONE);
@@ -65,12 +68,7 @@ fn roles_behind(access: &Access, name: &str, is_user: bool) -> Vec<(String, Role
             [(database.to_owned(), Privileges { granted, denied })].into(),
         )
     });
-    let granted = access
-        .roles
-        .profiles
-        .get(name)
-        .into_iter()
-        .flat_map(|profile| &profile.roles);
+    let granted = access.roles.granted_to(name);
     own.into_iter()
         .chain(granted.filter_map(|role| with_privileges(role)))
         .collect()

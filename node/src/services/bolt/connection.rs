@@ -331,7 +331,12 @@ impl Peer {
             .authorizer
             .identify(self.handle.clone(), self.login.clone(), call)
             .await;
+        let is_in_transaction = self.is_in_transaction();
         let admitted = identified
+            .and_then(|caller| match is_in_transaction {
+                true => Ok(caller),
+                false => caller.check_expiry(call).map(|()| caller),
+            })
             .and_then(|caller| caller.impersonating(self.impersonated.as_deref()))
             .and_then(|caller| caller.check(call).map(|()| caller));
         admitted.map_err(|refusal| refusal_failure(&self.process, &refusal))

@@ -48,6 +48,7 @@ pub fn login(token: &Metadata) -> Login {
     ) {
         (None | Some("none"), ..) => Login::None,
         (Some("basic"), Some(user), Some(password)) => Login::password(user, password),
+        (Some("bearer"), _, Some(token)) => Login::token(token),
         _ => Login::Unreadable,
     }
 }

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::apply::Refusal;
 use super::command::Answer;
+use super::issuers::{Issuer, IssuerChange};
 use super::roles::{RoleChange, Roles};
 
 /// The catalogue is read whole, so it has to stay small.
@@ -21,9 +22,11 @@ pub struct Access {
     /// Invariant: once set it stays.
     pub members_require_tls: bool,
     pub users: BTreeMap<String, User>,
-    /// This is stored in a row of its own, because the stored form of the other fields is frozen.
+    /// This field and the next are stored in rows of their own, because the stored form of the others is frozen.
     #[serde(skip)]
     pub roles: Roles,
+    #[serde(skip)]
+    pub issuers: BTreeMap<String, Issuer>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -84,10 +87,11 @@ pub enum AccessChange {
     RequireMemberTls,
     /// Adds those of the users that do not exist. It is sent only from format level 2.
     AddUsers(BTreeMap<String, User>),
-    /// This change and the next are sent only from format level 3.
+    /// This change and the later ones are sent only from format level 3.
     Role(RoleChange),
     /// Applies all of these changes, or none.
     All(Vec<AccessChange>),
+    Issuer(IssuerChange),
 }
 
 /// Names stand in certificates and in logs, and before the colon of a header.
@@ -118,8 +122,10 @@ impl Access {
             AccessChange::RemoveUser { name } => {
                 self.users.remove(name);
                 self.roles.profiles.remove(name);
+                self.unbind_user(name);
             }
             AccessChange::Role(change) => self.change_roles(change)?,
+            AccessChange::Issuer(change) => self.change_issuer(change)?,
             AccessChange::All(changes) => changes.iter().try_for_each(|change| self.apply(change))?,
             AccessChange::SetPolicy { anonymous, client_tls } => {
                 self.anonymous = anonymous.or(self.anonymous);

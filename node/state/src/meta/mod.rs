@@ -17,6 +17,7 @@ pub mod driver;
 pub mod events;
 mod growth;
 mod holds;
+mod issuers;
 #[cfg(test)]
 mod laws;
 mod leases;
@@ -52,6 +53,7 @@ pub use databases::{
 pub use diverged::{Diverged, Evidence};
 pub use growth::{Growth, GrowthCommand, PartitionCount, Split};
 pub use holds::Hold;
+pub use issuers::{Claims, Issuer, IssuerChange, KeyMaterial, SigningKey, SigningKeys};
 pub use level::{
     LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_ADDRESSES, LEVEL_OF_BACKUPS, LEVEL_OF_BACKWARD_SCANS, LEVEL_OF_BATCHES,
     LEVEL_OF_BLOCKS, LEVEL_OF_CHANGES, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_CLAIMS, LEVEL_OF_DATABASES,

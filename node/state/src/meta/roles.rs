@@ -209,7 +209,7 @@ impl Role {
     }
 
     /// Returns the role that `GRANT ROLE` stores in the user itself.
-    fn granted_as(name: &str) -> Option<Role> {
+    pub fn granted_as(name: &str) -> Option<Role> {
         [Role::Writer, Role::Admin, Role::Backup]
             .into_iter()
             .find(|role| role.name() == name)
@@ -270,10 +270,16 @@ impl Roles {
         }
     }
 
-    /// Adds up what the roles in a user's profile say about a database.
-    pub fn privileges_in(&self, user: &str, database: &str) -> Privileges {
+    /// Returns the roles in a user's profile.
+    pub fn granted_to(&self, user: &str) -> impl Iterator<Item = &String> {
+        self.profiles.get(user).into_iter().flat_map(|profile| &profile.roles)
+    }
+
+    /// Adds up what some roles say about a database.
+    pub fn privileges_in<'a>(&self, roles: impl Iterator<Item = &'a String>, database: &str) -> Privileges {
         let mut sum = Privileges::default();
-        for role in self.profiles.get(user).iter().flat_map(|profile| &profile.roles) {
+        for role in roles {
+            sum.granted = sum.granted | Role::granted_as(role).map_or(Actions::NONE, |own| own.actions_in(database));
             sum.granted = sum.granted | built_in(role).unwrap_or_default();
             let own = self.roles.get(role).into_iter();
             for privileges in own
@@ -333,7 +339,7 @@ impl Roles {
     }
 }
 
-fn missing_role(role: &str) -> Refusal {
+pub(super) fn missing_role(role: &str) -> Refusal {
     format!("the role {role:.MAX_NAME_BYTES$} does not exist: SHOW ROLES lists the roles")
 }
 
@@ -358,11 +364,13 @@ impl Access {
             RoleChange::Create { name, privileges } => {
                 check_role_name(name)?;
                 self.roles.remove(name);
+                self.unmap_role(name);
                 self.roles.roles.insert(name.clone(), privileges.clone());
             }
             RoleChange::Drop { name } => {
                 check_role_name(name)?;
                 self.roles.remove(name);
+                self.unmap_role(name);
             }
             RoleChange::Assign { roles, users } => {
                 // Otherwise the usual script for a user who only reads would leave a writer.

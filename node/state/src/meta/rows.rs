@@ -34,6 +34,7 @@ const GATHERS_LEADERS: &[u8] = b"z";
 /// All lower-case letters are taken, some of them by the events and the timeline.
 const HAS_BLOCKS: &[u8] = b"B";
 const ROLES: &[u8] = b"R";
+const ISSUERS: &[u8] = b"I";
 const DATABASE_COUNTERS: &[u8] = b"C";
 const DATABASES: u8 = b'E';
 const MEMBERS: u8 = b'm';
@@ -73,6 +74,7 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         addresses: all(view, ADDRESSES)?,
     };
     catalogue.access.roles = single(view, ROLES)?.unwrap_or_default();
+    catalogue.access.issuers = single(view, ISSUERS)?.unwrap_or_default();
     let read_replicas: Vec<MemberId> = single(view, READ_REPLICAS)?.unwrap_or_default();
     for member in catalogue.members.values_mut() {
         member.is_read_replica = read_replicas.contains(&member.id);
@@ -128,6 +130,9 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
     }
     if before.access.roles != after.access.roles {
         store.put(ROLES, &encode(&after.access.roles))?;
+    }
+    if before.access.issuers != after.access.issuers {
+        store.put(ISSUERS, &encode(&after.access.issuers))?;
     }
     if before.databases.counters != after.databases.counters {
         store.put(DATABASE_COUNTERS, &encode(&after.databases.counters))?;

@@ -19,7 +19,7 @@ const STATUS: &str = "GetStatus CheckHealth SubscribeEvents GetClusterConfig Who
 const READ: &str = "ExecuteQuery GetHistory FindSnapshot HoldExport GetDatabase";
 const WRITE: &str = "ExecuteOperation";
 const BACKUP: &str = "BackupService ReplayService ReadChanges NoteArchived BeginReplay";
-const ADMIN: &str = "AdminService AccessService JoinCluster LeaveCluster SetChanges SetReadOnly Promote \
+const ADMIN: &str = "AdminService AccessService IssuerService JoinCluster LeaveCluster SetChanges SetReadOnly Promote \
     BeginDatabaseRestore RestoreRecords FinishDatabaseRestore";
 const MEMBER: &str = "RaftService PeerService";
 

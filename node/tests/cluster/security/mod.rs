@@ -6,12 +6,15 @@ mod protocols;
 mod restore;
 mod roles;
 mod tls;
+mod tokens;
 mod users;
 
 use std::path::{Path, PathBuf};
+use std::process::Output;
 use std::time::SystemTime;
 
 use kotoba_harness::cluster::{Cluster, PARTITIONS};
+use kotoba_harness::command::{ended, kotoba, stderr};
 use kotoba_harness::settings::Pace;
 use kotoba_harness::wait::{PATIENCE, ensure, until};
 use kotoba_node::config::SecurityConfig;
@@ -169,6 +172,32 @@ impl Secured {
         };
         self.operator().set_policy(request).await.unwrap();
         self.until_all_agree().await;
+    }
+
+    async fn as_admin(&self, line: &str) -> Output {
+        let mut command = kotoba(
+            &self.cluster,
+            self.folder.path(),
+            line.split(' ').chain(["--user", "admin"]),
+        );
+        command.env("KOTOBA_PASSWORD", password("admin"));
+        let output = ended(command).await;
+        self.until_all_agree().await;
+        output
+    }
+
+    async fn administer(&self, line: &str) {
+        let output = self.as_admin(line).await;
+        assert!(output.status.success(), "{line}: {}", stderr(&output));
+    }
+
+    async fn assert_refused(&self, line: &str, words: &str) {
+        let output = self.as_admin(line).await;
+        assert!(
+            !output.status.success() && stderr(&output).contains(words),
+            "{line}: {}",
+            stderr(&output)
+        );
     }
 
     /// Until every member judges by the last change.

@@ -314,3 +314,35 @@ fn changes_of_roles_reach_open_transactions_and_end_with_their_database() {
         }
     });
 }
+
+#[test]
+fn a_backup_with_users_restores_their_roles_and_home_databases() {
+    run(async {
+        let (source, target) = (Secured::closed(1).await, Secured::closed(1).await);
+        wait_for_level(&source.cluster).await;
+        let admin = &mut log_in(&source, "admin");
+        run_in(admin, "system", &["CREATE DATABASE shop"]);
+        run_in(admin, "shop", &["CREATE (:Item)"]);
+        add_user(
+            admin,
+            "analyst",
+            &[ACCESS, MATCH, "ALTER USER $role SET HOME DATABASE shop"],
+        );
+        // The target has its own user of this name, who gets no roles from the backup.
+        run_in(admin, "system", &["GRANT ROLE analyst TO reader"]);
+        let store = source.path("store");
+        source
+            .administer(&format!("backup create {} --with-users", store.display()))
+            .await;
+        target
+            .administer(&format!("restore {} --with-users", store.display()))
+            .await;
+        let analyst = &mut log_in(&target, "analyst");
+        assert_eq!(analyst.query("MATCH (n:Item) RETURN count(n)"), "1");
+        assert_eq!(analyst.query("CREATE ()"), "Forbidden");
+        assert_eq!(
+            query_in(&mut log_in(&target, "reader"), "shop", "RETURN 1"),
+            "Forbidden"
+        );
+    });
+}

@@ -167,7 +167,7 @@ fn too_large(cause: impl std::fmt::Display) -> Failure {
 pub fn of_failure(Failure { code, message }: &Failure) -> Response {
     let status = match *code {
         code::DATABASE_NOT_FOUND | NOT_FOUND => StatusCode::NOT_FOUND,
-        code::UNAUTHORIZED => StatusCode::UNAUTHORIZED,
+        code::UNAUTHORIZED | code::TOKEN_EXPIRED => StatusCode::UNAUTHORIZED,
         code::FORBIDDEN => StatusCode::FORBIDDEN,
         code::RATE_LIMIT => StatusCode::TOO_MANY_REQUESTS,
         code if code.starts_with("Neo.ClientError.") => StatusCode::BAD_REQUEST,

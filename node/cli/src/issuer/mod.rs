@@ -1,0 +1,198 @@
+//! `kotoba issuer`: the issuers whose tokens are accepted as logins.
+
+mod discovery;
+
+use std::io::Write;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use clap::{Args, Subcommand};
+use kotoba_graph::change::time_text;
+use kotoba_proto::cluster::IssuerCalls;
+use kotoba_proto::terminal::printable;
+use kotoba_proto::v1::{GroupRole, Issuer, ListedIssuer, SetIssuerKeysRequest, SetIssuerRequest, SubjectUser};
+
+use self::discovery::Discovery;
+use crate::output::{Output, Record};
+use crate::{CliError, ClientArgs, text_file};
+
+const SYNC_EVERY: Duration = Duration::from_secs(60);
+
+/// List, set and remove the issuers whose tokens are accepted as logins
+#[derive(Debug, Subcommand)]
+pub enum IssuerCommand {
+    /// List the issuers with their keys and mappings
+    List,
+    Set(SetArgs),
+    /// Fetch the keys of an issuer by OpenID Connect discovery, once a minute
+    #[command(after_help = "Examples:
+  kotoba issuer sync corp
+  kotoba issuer sync corp --once --issuer-ca corp-ca.crt")]
+    Sync {
+        name: String,
+        /// Fetch the keys once, and end
+        #[arg(long)]
+        once: bool,
+        /// Trust this CA for the issuer instead of the public ones
+        #[arg(long, value_name = "FILE")]
+        issuer_ca: Option<PathBuf>,
+    },
+    /// Remove an issuer; open connections with its tokens also lose their rights
+    Remove {
+        name: String,
+    },
+}
+
+/// Create an issuer, or replace all of its settings
+#[derive(Debug, Args)]
+#[command(after_help = "See docs/tokens.md.
+
+Examples:
+  kotoba issuer set corp --url https://login.example --audience graph --map staff=reader
+  kotoba issuer set ci --url https://ci.example --audience graph --keys jwks.json --bind deploy=etl")]
+pub struct SetArgs {
+    name: String,
+    /// Value of the claim `iss` in the issuer's tokens
+    #[arg(long)]
+    url: String,
+    /// Value that the claim `aud` of a token must have
+    #[arg(long)]
+    audience: String,
+    /// A JSON Web Key Set with the issuer's public keys [default: the keys stay, unless the URL changes]
+    #[arg(long, value_name = "FILE")]
+    keys: Option<PathBuf>,
+    /// Claim that lists the groups of a token; dots lead into nested claims
+    #[arg(long, value_name = "CLAIM", default_value = "groups")]
+    groups_claim: String,
+    /// Give a role to the members of a group; may be repeated
+    #[arg(long, value_name = "GROUP=ROLE", value_parser = pair)]
+    map: Vec<(String, String)>,
+    /// Let the tokens of a subject log in as an existing user; may be repeated
+    #[arg(long, value_name = "SUBJECT=USER", value_parser = pair)]
+    bind: Vec<(String, String)>,
+}
+
+/// A group or a subject may contain the sign too.
+fn pair(text: &str) -> Result<(String, String), &'static str> {
+    let (left, right) = text.rsplit_once('=').ok_or("it needs two names with = between them")?;
+    Ok((left.to_owned(), right.to_owned()))
+}
+
+pub(super) async fn run(
+    command: IssuerCommand,
+    client: &ClientArgs,
+    output: &mut Output<impl Write>,
+) -> Result<(), CliError> {
+    let calls = IssuerCalls(client.connect()?);
+    let issuer = match command {
+        IssuerCommand::List => return Ok(output.records(calls.list().await?.iter().map(record))?),
+        IssuerCommand::Set(args) => {
+            let name = args.name.clone();
+            calls.set(args.into_request()?).await?;
+            let issuer = find(&calls, &name).await?;
+            if issuer.key_count == 0 {
+                eprintln!("kotoba: the issuer has no keys yet: fetch them with `kotoba issuer sync {name}`");
+            }
+            issuer
+        }
+        IssuerCommand::Sync { name, once, issuer_ca } => {
+            let discovery = Discovery::new(issuer_ca.as_deref())?;
+            if !once {
+                return keep_in_sync(&calls, &discovery, &name).await;
+            }
+            sync(&calls, &discovery, &name).await?;
+            find(&calls, &name).await?
+        }
+        IssuerCommand::Remove { name } => {
+            let issuer = find(&calls, &name).await?;
+            calls.remove(name).await?;
+            issuer
+        }
+    };
+    Ok(output.record(record(&issuer))?)
+}
+
+impl SetArgs {
+    fn into_request(self) -> Result<SetIssuerRequest, CliError> {
+        let read = |file: PathBuf| {
+            text_file::read(&file).map_err(|error| CliError::Usage(format!("cannot read {}: {error}", file.display())))
+        };
+        let issuer = Issuer {
+            name: self.name,
+            url: self.url,
+            audience: self.audience,
+            groups_claim: self.groups_claim,
+            mappings: self
+                .map
+                .into_iter()
+                .map(|(group, role)| GroupRole { group, role })
+                .collect(),
+            bindings: self
+                .bind
+                .into_iter()
+                .map(|(subject, user)| SubjectUser { subject, user })
+                .collect(),
+        };
+        Ok(SetIssuerRequest {
+            issuer: Some(issuer),
+            keys: self.keys.map(read).transpose()?,
+        })
+    }
+}
+
+async fn find(calls: &IssuerCalls, name: &str) -> Result<ListedIssuer, CliError> {
+    let has_name = |listed: &ListedIssuer| listed.issuer.as_ref().is_some_and(|issuer| issuer.name == name);
+    let found = calls.list().await?.into_iter().find(has_name);
+    found.ok_or_else(|| CliError::NotFound {
+        what: format!("issuer {name}"),
+    })
+}
+
+async fn sync(calls: &IssuerCalls, discovery: &Discovery, name: &str) -> Result<(), CliError> {
+    let Issuer { name, url, .. } = find(calls, name).await?.issuer.unwrap_or_default();
+    let keys = discovery.fetch_keys(&url).await.map_err(CliError::Refused)?;
+    Ok(calls.set_keys(SetIssuerKeysRequest { name, url, keys }).await?)
+}
+
+/// Ends only if the issuer is removed. After any other failure, the cluster keeps the keys that it has.
+async fn keep_in_sync(calls: &IssuerCalls, discovery: &Discovery, name: &str) -> Result<(), CliError> {
+    let mut said = String::new();
+    loop {
+        let state = match sync(calls, discovery, name).await {
+            Ok(()) => "the keys are up to date, and are fetched again every minute".to_owned(),
+            Err(removed @ CliError::NotFound { .. }) => return Err(removed),
+            Err(error) => format!("the old keys stay: {error}"),
+        };
+        if state != said {
+            eprintln!("kotoba: {}", printable(&state));
+            said = state;
+        }
+        tokio::time::sleep(SYNC_EVERY).await;
+    }
+}
+
+fn record(listed: &ListedIssuer) -> Record {
+    let issuer = listed.issuer.clone().unwrap_or_default();
+    let mappings = Vec::from_iter(
+        issuer
+            .mappings
+            .iter()
+            .map(|mapping| format!("{}={}", mapping.group, mapping.role)),
+    );
+    let bindings = Vec::from_iter(
+        issuer
+            .bindings
+            .iter()
+            .map(|binding| format!("{}={}", binding.subject, binding.user)),
+    );
+    let fetched = listed.keys_fetched_ms.map(time_text);
+    Record::new()
+        .field("name", issuer.name)
+        .field("url", issuer.url)
+        .field("audience", issuer.audience)
+        .field("keys", listed.key_count)
+        .field_as("fetched", fetched.clone(), fetched.unwrap_or_default())
+        .field_as("mappings", mappings.clone(), mappings.join(" "))
+        .json_only("groups_claim", issuer.groups_claim)
+        .field_as("bindings", bindings.clone(), bindings.join(" "))
+}

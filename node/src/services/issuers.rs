@@ -1,0 +1,143 @@
+//! The issuers of tokens, as an admin lists and changes them.
+
+use kotoba_proto::error::status;
+use kotoba_proto::v1::error_detail::Kind;
+use kotoba_proto::v1::issuer_service_server::IssuerService;
+use kotoba_proto::v1::{
+    self, GroupRole, ListIssuersRequest, ListIssuersResponse, ListedIssuer, RemoveIssuerRequest, RemoveIssuerResponse,
+    SetIssuerKeysRequest, SetIssuerKeysResponse, SetIssuerRequest, SetIssuerResponse, SubjectUser,
+};
+use kotoba_state::meta::{AccessChange, Claims, Issuer, IssuerChange, LEVEL_OF_DATABASES, SigningKeys};
+use tonic::codegen::http::Extensions;
+use tonic::{Request, Response, Status};
+
+use super::backup::newest_catalogue;
+use super::client::{Answer, ClientEndpoint};
+use crate::access::read_key_set;
+
+#[tonic::async_trait]
+impl IssuerService for ClientEndpoint {
+    async fn list_issuers(&self, _: Request<ListIssuersRequest>) -> Answer<ListIssuersResponse> {
+        let catalogue = newest_catalogue(&*self.member()?).await?;
+        let issuers = catalogue.access.issuers.into_iter().map(listed).collect();
+        Ok(Response::new(ListIssuersResponse { issuers }))
+    }
+
+    async fn set_issuer(&self, request: Request<SetIssuerRequest>) -> Answer<SetIssuerResponse> {
+        let (_, extensions, SetIssuerRequest { issuer, keys }) = request.into_parts();
+        let given = issuer.unwrap_or_default();
+        let (name, mut issuer) = (given.name.clone(), stored(given).map_err(invalid)?);
+        issuer.keys.all = keys
+            .as_deref()
+            .map(read_key_set)
+            .transpose()
+            .map_err(invalid)?
+            .unwrap_or_default();
+        issuer.check(&name).map_err(invalid)?;
+        let Claims { url, audience, .. } = &issuer.claims;
+        let detail = format!(
+            "issuer {name} is {url}, with the audience {audience}, {} new keys, the roles {:?} and the users {:?}",
+            issuer.keys.all.len(),
+            issuer.roles_of_groups,
+            issuer.users_of_subjects
+        );
+        self.change_issuer(&extensions, IssuerChange::Set { name, issuer }, &detail)
+            .await?;
+        Ok(Response::new(SetIssuerResponse {}))
+    }
+
+    async fn set_issuer_keys(&self, request: Request<SetIssuerKeysRequest>) -> Answer<SetIssuerKeysResponse> {
+        let (_, extensions, SetIssuerKeysRequest { name, url, keys }) = request.into_parts();
+        let keys = SigningKeys {
+            all: read_key_set(&keys).map_err(invalid)?,
+            fetched_ms: Some(jiff::Timestamp::now().as_millisecond().cast_unsigned()),
+        };
+        if self
+            .issuer_named(&name)
+            .await?
+            .is_none_or(|issuer| issuer.claims.url != url)
+        {
+            return Err(invalid(
+                "there is no issuer with this name and URL: see `kotoba issuer list`".to_owned(),
+            ));
+        }
+        let ids = Vec::from_iter(keys.all.iter().filter_map(|key| key.id.as_deref()));
+        let detail = format!("issuer {name} has {} keys, with the ids {ids:?}", keys.all.len());
+        self.change_issuer(&extensions, IssuerChange::SetKeys { name, url, keys }, &detail)
+            .await?;
+        Ok(Response::new(SetIssuerKeysResponse {}))
+    }
+
+    async fn remove_issuer(&self, request: Request<RemoveIssuerRequest>) -> Answer<RemoveIssuerResponse> {
+        let (_, extensions, RemoveIssuerRequest { name }) = request.into_parts();
+        if self.issuer_named(&name).await?.is_some() {
+            let detail = format!("issuer {name} is removed");
+            self.change_issuer(&extensions, IssuerChange::Remove { name }, &detail)
+                .await?;
+        }
+        Ok(Response::new(RemoveIssuerResponse {}))
+    }
+}
+
+impl ClientEndpoint {
+    async fn issuer_named(&self, name: &str) -> Result<Option<Issuer>, Status> {
+        Ok(newest_catalogue(&*self.member()?).await?.access.issuers.remove(name))
+    }
+
+    async fn change_issuer(&self, extensions: &Extensions, change: IssuerChange, detail: &str) -> Result<(), Status> {
+        if self.member()?.catalogue.get().level < LEVEL_OF_DATABASES {
+            let message = "issuers cannot be managed until the upgrade is finished: see `kotoba upgrade status`";
+            return Err(status(Kind::Refused, message));
+        }
+        self.change(extensions, AccessChange::Issuer(change), detail).await
+    }
+}
+
+fn stored(given: v1::Issuer) -> Result<Issuer, String> {
+    let mut issuer = Issuer {
+        claims: Claims {
+            url: given.url,
+            audience: given.audience,
+            groups: given.groups_claim,
+        },
+        ..Issuer::default()
+    };
+    for GroupRole { group, role } in given.mappings {
+        issuer.roles_of_groups.entry(group).or_default().insert(role);
+    }
+    for SubjectUser { subject, user } in given.bindings {
+        if issuer.users_of_subjects.insert(subject, user).is_some() {
+            return Err("a subject can be bound to only one user".to_owned());
+        }
+    }
+    Ok(issuer)
+}
+
+fn listed((name, issuer): (String, Issuer)) -> ListedIssuer {
+    let mappings = issuer.roles_of_groups.into_iter().flat_map(|(group, roles)| {
+        roles.into_iter().map(move |role| GroupRole {
+            group: group.clone(),
+            role,
+        })
+    });
+    let bindings = issuer
+        .users_of_subjects
+        .into_iter()
+        .map(|(subject, user)| SubjectUser { subject, user });
+    ListedIssuer {
+        issuer: Some(v1::Issuer {
+            name,
+            url: issuer.claims.url,
+            audience: issuer.claims.audience,
+            groups_claim: issuer.claims.groups,
+            mappings: mappings.collect(),
+            bindings: bindings.collect(),
+        }),
+        key_count: issuer.keys.all.len() as u32,
+        keys_fetched_ms: issuer.keys.fetched_ms,
+    }
+}
+
+fn invalid(reason: String) -> Status {
+    status(Kind::Invalid, reason)
+}

@@ -1,0 +1,173 @@
+//! The issuers whose tokens are accepted as logins, with their public keys. They exist from format level 3.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use super::access::{Access, check_user_name};
+use super::apply::Refusal;
+use super::roles::missing_role;
+
+/// The catalogue is read whole, so it has to stay small.
+const MAX_ISSUERS: usize = 16;
+const MAX_RULES: usize = 1_000;
+const MAX_TEXT_BYTES: usize = 512;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Issuer {
+    pub claims: Claims,
+    /// Invariant: each of these roles exists.
+    pub roles_of_groups: BTreeMap<String, BTreeSet<String>>,
+    /// A token with one of these subjects logs in as that user. Invariant: each of these users exists.
+    pub users_of_subjects: BTreeMap<String, String>,
+    pub keys: SigningKeys,
+}
+
+/// How the claims of a token are read.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Claims {
+    /// The value of `iss`.
+    pub url: String,
+    /// One of the values of `aud`.
+    pub audience: String,
+    /// The name of the claim that lists the groups.
+    pub groups: String,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SigningKeys {
+    pub all: Vec<SigningKey>,
+    /// The time at which they were fetched from the issuer. It is absent if an admin has given them.
+    pub fetched_ms: Option<u64>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SigningKey {
+    pub id: Option<String>,
+    pub material: KeyMaterial,
+}
+
+/// The numbers are big-endian.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum KeyMaterial {
+    Rsa {
+        modulus: Vec<u8>,
+        exponent: Vec<u8>,
+    },
+    /// An uncompressed point of the curve P-256.
+    P256(Vec<u8>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum IssuerChange {
+    /// If the new issuer has no keys, those of the old one stay, unless the URL changes.
+    Set {
+        name: String,
+        issuer: Issuer,
+    },
+    /// The keys are refused if the issuer has another URL by now.
+    SetKeys {
+        name: String,
+        url: String,
+        keys: SigningKeys,
+    },
+    Remove {
+        name: String,
+    },
+}
+
+impl Issuer {
+    pub fn roles_of<'a>(&'a self, groups: &'a [String]) -> impl Iterator<Item = &'a String> {
+        groups
+            .iter()
+            .filter_map(|group| self.roles_of_groups.get(group))
+            .flatten()
+    }
+
+    /// Checks what does not depend on the catalogue.
+    pub fn check(&self, name: &str) -> Result<(), String> {
+        check_user_name(name).map_err(|reason| reason.replace("a user", "an issuer"))?;
+        let Claims { url, audience, groups } = &self.claims;
+        if !url.starts_with("https://") {
+            return Err(
+                "the URL of an issuer begins with https://, and equals the claim `iss` of its tokens".to_owned(),
+            );
+        }
+        let roles = self.roles_of_groups.values().flatten();
+        if roles.clone().count() + self.users_of_subjects.len() > MAX_RULES {
+            return Err(format!("an issuer has at most {MAX_RULES} mappings and bindings"));
+        }
+        let bindings = self
+            .users_of_subjects
+            .iter()
+            .flat_map(|(subject, user)| [subject, user]);
+        let mut texts = [url, audience, groups]
+            .into_iter()
+            .chain(self.roles_of_groups.keys())
+            .chain(roles)
+            .chain(bindings);
+        match texts.all(|text| (1..=MAX_TEXT_BYTES).contains(&text.len())) {
+            true => Ok(()),
+            false => Err(format!(
+                "a URL, an audience, a claim, a group and a subject have 1 to {MAX_TEXT_BYTES} bytes"
+            )),
+        }
+    }
+}
+
+impl Access {
+    pub(super) fn change_issuer(&mut self, change: &IssuerChange) -> Result<(), Refusal> {
+        match change {
+            IssuerChange::Set { name, issuer } => self.set_issuer(name, issuer.clone())?,
+            IssuerChange::SetKeys { name, url, keys } => {
+                let issuer = self.issuers.get_mut(name).filter(|issuer| issuer.claims.url == *url);
+                let issuer = issuer.ok_or("the issuer was removed, or has another URL: see `kotoba issuer list`")?;
+                issuer.keys = keys.clone();
+            }
+            IssuerChange::Remove { name } => drop(self.issuers.remove(name)),
+        }
+        Ok(())
+    }
+
+    fn set_issuer(&mut self, name: &str, mut issuer: Issuer) -> Result<(), Refusal> {
+        issuer.check(name)?;
+        for role in issuer.roles_of_groups.values().flatten() {
+            self.roles.privileges_of(role).ok_or_else(|| missing_role(role))?;
+        }
+        if let Some(user) = issuer
+            .users_of_subjects
+            .values()
+            .find(|user| !self.users.contains_key(*user))
+        {
+            return Err(format!("the user {user} does not exist: create it first"));
+        }
+        match self.issuers.get(name) {
+            None if self.issuers.len() >= MAX_ISSUERS => {
+                return Err(format!("a cluster has at most {MAX_ISSUERS} issuers: remove some"));
+            }
+            Some(old) if issuer.keys.all.is_empty() && old.claims.url == issuer.claims.url => {
+                issuer.keys = old.keys.clone()
+            }
+            _ => {}
+        }
+        self.issuers.insert(name.to_owned(), issuer);
+        Ok(())
+    }
+
+    /// A later role with the same name belongs to no group.
+    pub(super) fn unmap_role(&mut self, role: &str) {
+        for issuer in self.issuers.values_mut() {
+            issuer.roles_of_groups.retain(|_, roles| {
+                roles.remove(role);
+                !roles.is_empty()
+            });
+        }
+    }
+
+    /// A later user with the same name is bound to no subject.
+    pub(super) fn unbind_user(&mut self, name: &str) {
+        for issuer in self.issuers.values_mut() {
+            issuer.users_of_subjects.retain(|_, user| user != name);
+        }
+    }
+}

@@ -146,7 +146,12 @@ test("the editor completes names, and shows an error at its place", async (t) =>
     [", coll", "collect"],
   ]) {
     await page.keyboard.type(typed);
-    await shows(page.getByRole("option", { selected: true }), new RegExp(`^${offered}`));
+    const selected = page.getByRole("option", { selected: true });
+    // The page reads functions and properties after the labels, so they may arrive after the typing.
+    await until(async () => {
+      if ((await selected.count()) === 0) await page.keyboard.press("Control+Space");
+      assert.match(await selected.innerText({ timeout: 1_000 }), new RegExp(`^${offered}`));
+    });
     await page.keyboard.press("Tab");
   }
   assert.equal(await editor.innerText(), "MATCH (p:Person)-[:SAILS]->() RETURN p.born, toUpper, collect");

@@ -1,7 +1,7 @@
 //! Restores one database of a backup into a running cluster, under a name that is free there.
 //!
 //! The records go to a hidden database in batches of changes. Each batch ends at a position, which the database stores with it. The
-//! blocks of the backup have the first positions, and the timestamps of the archive the later ones. So any process can go on with a
+//! blocks of the backup have the first positions, and the timestamps of the archive the later ones. Any process can thus resume a
 //! restore, and no record is lost or written twice.
 
 use kotoba_graph::change::{Batch, RawChange};

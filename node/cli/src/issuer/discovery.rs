@@ -1,7 +1,7 @@
 //! Fetches the public keys of an issuer by OpenID Connect discovery.
 //!
-//! Whoever answers here can forge the issuer's tokens. So only verified HTTPS is used, and no redirect is followed. No error repeats
-//! the body of a response.
+//! A server that supplies false keys could forge tokens. Therefore only verified HTTPS is used, and no redirect is followed.
+//! No error repeats the body of a response.
 
 use std::path::Path;
 use std::time::Duration;

@@ -1,6 +1,7 @@
 //! Takes databases from phase to phase, on the member that leads the meta group.
 //!
-//! Every step can be repeated, and a tombstone stops those that come late. So a new leader goes on where the catalogue says.
+//! Every step can be repeated, and a tombstone stops those that come late. A new leader therefore continues from
+//! the phase in the catalogue.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

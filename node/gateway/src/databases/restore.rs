@@ -1,7 +1,7 @@
 //! Restores one database into a running cluster. It stays hidden while a client sends its records as batches of changes.
 //!
 //! Each batch is a transaction that also writes a position, as on a follower. The client chooses the positions, so any process can
-//! go on with a restore. The indexes exist from the beginning, and the batches keep their entries.
+//! resume a restore. The indexes exist from the beginning, and the batches keep their entries.
 
 use kotoba_graph::schema::Schema;
 use kotoba_graph::short_id::USABLE_SEQUENCES;
@@ -17,7 +17,7 @@ const MAX_SOURCE_BYTES: usize = 512;
 pub struct DatabaseRestore {
     /// The normal name of the new database.
     pub name: String,
-    /// Says what is restored. A restore goes on only for the same text.
+    /// This text identifies what is restored. Only a request with the same text resumes a restore.
     pub source: String,
     pub rules: Vec<u8>,
     /// All restored entities have smaller sequences.

@@ -44,14 +44,17 @@ mod tests {
             kotoba_testing::unsupported("temporary files are kept in memory on this machine");
             return;
         }
-        has_read_disk();
-        fs::read(&path).unwrap();
-        assert!(!has_read_disk(), "it was just written");
+        let reads_disk = || {
+            fs::read(&path).unwrap();
+            has_read_disk()
+        };
+        // The kernel also counts the pages of this program, which it loads when their code first runs.
+        let stops_reading_disk = || (0..10).any(|_| !reads_disk());
+        assert!(stops_reading_disk(), "it was just written");
         file.sync_all().unwrap();
         fadvise(&file, 0, None, Advice::DontNeed).unwrap();
-        fs::read(&path).unwrap();
-        assert!(has_read_disk());
-        assert!(!has_read_disk());
+        assert!(reads_disk());
+        assert!(stops_reading_disk(), "it was just read");
     }
 
     #[test]

@@ -17,6 +17,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         "access",
         "databases",
         "issuers",
+        "resources",
     ]
     .map(|name| format!("proto/kotoba/v1/{name}.proto"));
     println!("cargo:rerun-if-changed=proto");
@@ -47,5 +48,5 @@ fn plain() -> Builder {
     configure()
         .btree_map(".")
         .bytes(".")
-        .skip_debug([".kotoba.v1.SetUserRequest"])
+        .skip_debug([".kotoba.v1.SetUserRequest", ".kotoba.v1.SetManagedUserRequest"])
 }

@@ -154,7 +154,7 @@ has_health() {
 
 check_health() {
   local kind ready='{type: Ready, status: "True"}' waiting='{type: Ready, status: "False"}'
-  for kind in KotobaCluster KotobaBackup KotobaBackupSchedule; do
+  for kind in KotobaCluster KotobaBackup KotobaBackupSchedule KotobaDatabase KotobaUser; do
     has_health Healthy "$kind" "{observedGeneration: 2, conditions: [$ready, {type: Stalled, status: 'False'}]}"
     has_health Degraded "$kind" "{observedGeneration: 2, conditions: [$waiting, {type: Stalled, status: 'True'}]}"
   done

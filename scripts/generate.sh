@@ -13,7 +13,7 @@ fresh=$(mktemp -d)
 trap 'rm -rf "$fresh"' EXIT
 mkdir -p "$fresh"/{crds,charts/kotoba-operator/crds-source,docs}
 
-for crd in kotobaclusters kotobabackups kotobabackupschedules; do
+for crd in kotobaclusters kotobabackups kotobabackupschedules kotobadatabases kotobausers; do
   "$built/kotoba-operator" crd "$crd" > "$fresh/crds/$crd.yaml"
 done
 cp "$fresh"/crds/* "$fresh/charts/kotoba-operator/crds-source"

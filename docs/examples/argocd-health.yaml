@@ -28,3 +28,5 @@ data:
     return {status = "Progressing", message = ready.message}
   resource.customizations.health.kotoba.dev_KotobaBackup: *check
   resource.customizations.health.kotoba.dev_KotobaBackupSchedule: *check
+  resource.customizations.health.kotoba.dev_KotobaDatabase: *check
+  resource.customizations.health.kotoba.dev_KotobaUser: *check

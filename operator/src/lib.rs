@@ -31,6 +31,7 @@ pub mod reclaim;
 pub mod reconcile;
 pub mod reference;
 pub mod refusal;
+pub mod resources;
 pub mod run;
 pub mod status;
 pub mod validate;

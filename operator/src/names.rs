@@ -25,6 +25,8 @@ pub const OWNER_LABEL: &str = "kotoba.dev/owner-uid";
 pub const TASK_LABEL: &str = "kotoba.dev/task";
 /// On the jobs of a schedule: its name.
 pub const SCHEDULE_LABEL: &str = "kotoba.dev/schedule";
+/// On a Secret that was generated for a KotobaUser: the name of that resource.
+pub const USER_LABEL: &str = "kotoba.dev/user";
 /// On a job: the generation of the resource that it was made from.
 pub const GENERATION_ANNOTATION: &str = "kotoba.dev/generation";
 /// On a job: a digest of its pod's spec, which tells whether a job that is created now would differ.
@@ -73,11 +75,13 @@ pub const AUTHORITY_KEYS: [&str; 2] = ["ca.crt", "ca.key"];
 pub const OPERATOR_KEYS: [&str; 2] = ["operator.crt", "operator.key"];
 pub const BACKUP_KEYS: [&str; 2] = ["backup.crt", "backup.key"];
 pub const PASSWORD_KEY: &str = "password";
+/// The source of a user begins with this if a KotobaUser manages it.
+pub const SOURCE_OF_RESOURCES: &str = "KotobaUser/";
 /// The user that `spec.access` always has.
 pub const ADMIN: &str = "admin";
 
 /// A cluster's name in its namespace, from which all others follow.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ClusterName {
     pub namespace: String,
     pub name: String,
@@ -154,6 +158,16 @@ impl ClusterName {
     /// The ConfigMap with what clients trust.
     pub fn ca_map(&self) -> String {
         format!("{}-ca", self.name)
+    }
+
+    /// Returns the name of the job that fetches an issuer's keys, which is also that of the Secret with its certificate.
+    pub fn issuer_job(&self, issuer: &str) -> String {
+        format!("{}-issuer-{issuer}", self.name)
+    }
+
+    /// Returns the audience that the token of a service account must have.
+    pub fn audience(&self) -> String {
+        format!("kotoba.dev/{}/{}", self.namespace, self.name)
     }
 
     pub fn follow_job(&self) -> String {

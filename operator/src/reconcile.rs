@@ -12,12 +12,12 @@ use kube::runtime::controller::Action;
 use kube::runtime::events::{Event, EventType, Recorder};
 use kube::{Client, Resource, ResourceExt};
 
-use crate::admin::Admin;
+use crate::admin::{Admin, CallError};
 use crate::apply::{
     self, Applied, Refusals, StepOutcome, apply_objects, apply_read_replicas, apply_secrets, change_access,
     disown_claims, grow_claims, mark_claims, perform, write_status,
 };
-use crate::build::{build, follow_job, read_replicas, secrets};
+use crate::build::{build, follow_job, issuer_jobs, read_replicas, secrets};
 use crate::crd::{KotobaCluster, KotobaClusterStatus};
 use crate::lease::{self, Leadership};
 use crate::metrics::{Metrics, PassResult};
@@ -32,7 +32,7 @@ use crate::validate::{self, Invalid, ValidatedCluster, validate};
 /// A pass that takes longer is given up: a call that hangs must not keep a cluster from being looked at.
 pub(crate) const PASS_DEADLINE: Duration = Duration::from_secs(60);
 /// After a pass that failed. The cause is mostly an API server that is busy.
-const RETRY_AFTER_ERROR: Duration = Duration::from_secs(10);
+pub(crate) const RETRY_AFTER_ERROR: Duration = Duration::from_secs(10);
 /// After another writer wrote first, or a step failed: the next look may already see it done.
 const RETRY_SOON: Duration = Duration::from_secs(2);
 /// After the database or Kubernetes said no by a rule. Every request to the database is an entry in its log.
@@ -99,6 +99,12 @@ pub enum Error {
     Observe(Box<observe::Error>),
     #[error(transparent)]
     Apply(Box<apply::Error>),
+    #[error("{what}")]
+    Database {
+        what: String,
+        #[source]
+        source: Box<CallError>,
+    },
     #[error("make the certificates")]
     Certificates(#[from] kotoba_tls::Error),
     #[error("this process does not hold the lease any more")]
@@ -153,11 +159,11 @@ pub fn error_policy<K: Resource>(resource: Arc<K>, error: &Error, _context: Arc<
     Action::requeue(RETRY_AFTER_ERROR)
 }
 
-fn is_conflict(error: &Error) -> bool {
+pub(crate) fn is_conflict(error: &Error) -> bool {
     matches!(error, Error::Apply(error) if error.is_conflict())
 }
 
-fn is_ending(error: &Error) -> bool {
+pub(crate) fn is_ending(error: &Error) -> bool {
     matches!(error, Error::Apply(error) if error.is_namespace_ending())
 }
 
@@ -202,11 +208,15 @@ async fn pass(name: &ClusterName, context: &Context) -> Result<Passed, Error> {
 }
 
 /// What the API server said where it did not let the operator even look.
-fn refusal(error: &Error) -> Option<String> {
+pub(crate) fn refusal(error: &Error) -> Option<String> {
     match error {
         Error::Observe(error) => error.refusal(),
         Error::Apply(error) => error.refusal(),
-        Error::ReadCluster { .. } | Error::Certificates(_) | Error::NotLeading | Error::Deadline => None,
+        Error::ReadCluster { .. }
+        | Error::Database { .. }
+        | Error::Certificates(_)
+        | Error::NotLeading
+        | Error::Deadline => None,
     }
 }
 
@@ -330,6 +340,7 @@ async fn apply(
         refusals,
         retention_failure,
         follow_job_failure,
+        issuer_failure: Box::pin(apply_issuers(valid, observed, plan, context)).await?,
         read_replica_failures,
         growth_refusals,
         set_is_unseen,
@@ -338,6 +349,22 @@ async fn apply(
         ..applied
     };
     Ok((applied, version))
+}
+
+/// Returns what the database or Kubernetes has refused.
+async fn apply_issuers(
+    valid: &ValidatedCluster,
+    observed: &Observed,
+    plan: &Plan,
+    context: &Context,
+) -> Result<Option<String>, Error> {
+    still_leading(context)?;
+    let failure = apply::change_issuers(&context.admin, &valid.name, observed, &plan.issuers).await;
+    let Some(jobs) = issuer_jobs(valid, observed, plan, &context.platform) else {
+        return Ok(failure);
+    };
+    let refusal = apply::keep_jobs(&context.client, &valid.name.namespace, &jobs, &observed.issuers.jobs).await?;
+    Ok(failure.or(refusal))
 }
 
 /// Returns what the database has refused of the change stream, and what Kubernetes has refused of a follower's job.

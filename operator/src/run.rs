@@ -31,19 +31,20 @@ use crate::metrics::Metrics;
 use crate::names::{CLUSTER_LABEL, ClusterName, OPERATOR, OWNER_LABEL, SCHEDULE_LABEL};
 use crate::reclaim::reclaim_disks;
 use crate::reconcile::{self, Context, Ending, error_policy, reconcile};
+use crate::resources::watch_resources;
 
 /// Passes that run at the same time, each over another cluster.
 const CONCURRENCY: u16 = 16;
 /// The controller of clusters has nine watches, so it has tried them all within 20 s.
 const PAUSE_FOR_CLUSTERS: Pause = Pause(Duration::from_secs(2));
-/// A controller of backups has at most two watches. They fail without end if its CRD is missing.
-const PAUSE_FOR_BACKUPS: Pause = Pause(Duration::from_secs(10));
+/// The other controllers have at most three watches. They fail without end if a CRD is missing.
+pub(crate) const PAUSE_FOR_OTHERS: Pause = Pause(Duration::from_secs(10));
 
 /// The time for which a controller stops all of its watches when one has failed.
 ///
 /// The pauses add up if all watches fail. With kube's default, which grows to a minute, the operator would miss changes for
 /// several minutes after an outage of the API server.
-struct Pause(Duration);
+pub(crate) struct Pause(Duration);
 
 impl Iterator for Pause {
     type Item = Duration;
@@ -140,9 +141,10 @@ pub async fn control(context: Arc<Context>, namespaces: &[String], stop: watch::
         .into_iter()
         .map(|namespace| {
             let clusters = controller(context.clone(), namespace, stop.clone());
-            Box::pin(futures::future::join(
+            Box::pin(futures::future::join3(
                 clusters,
                 backup_controllers(context.clone(), namespace, stop.clone()),
+                resource_controller(&context, namespace, stop.clone()),
             ))
         });
     futures::future::join_all(each).await;
@@ -156,13 +158,13 @@ async fn backup_controllers(context: Arc<Context>, namespace: Option<&str>, stop
     let config = || controller::Config::default().concurrency(CONCURRENCY);
     let backups = Controller::new(scope::<KotobaBackup>(&context, namespace), all())
         .with_config(config())
-        .trigger_backoff(PAUSE_FOR_BACKUPS)
+        .trigger_backoff(PAUSE_FOR_OTHERS)
         .graceful_shutdown_on(stopped(stop.clone()))
         .run(reconcile_backup, error_policy, context.clone());
     let schedule_of = |job: Job| Some(ObjectRef::new(job.labels().get(SCHEDULE_LABEL)?).within(&job.namespace()?));
     let schedules = Controller::new(scope::<KotobaBackupSchedule>(&context, namespace), all())
         .with_config(config())
-        .trigger_backoff(PAUSE_FOR_BACKUPS)
+        .trigger_backoff(PAUSE_FOR_OTHERS)
         .watches(scope::<Job>(&context, namespace), labelled(), schedule_of)
         .graceful_shutdown_on(stopped(stop))
         .run(reconcile_schedule, error_policy, context);
@@ -170,6 +172,13 @@ async fn backup_controllers(context: Arc<Context>, namespace: Option<&str>, stop
         backups.for_each(log_watch_failure),
         schedules.for_each(log_watch_failure)
     );
+}
+
+async fn resource_controller(context: &Context, namespace: Option<&str>, stop: watch::Receiver<bool>) {
+    tokio::select! {
+        () = watch_resources(context, namespace) => {}
+        () = stopped(stop) => {}
+    }
 }
 
 /// Errors of a pass are logged by the policy; the rest are watches, which are opened again by themselves.
@@ -215,7 +224,7 @@ async fn controller(context: Arc<Context>, namespace: Option<&str>, stop: watch:
         .await;
 }
 
-fn scope<K>(context: &Context, namespace: Option<&str>) -> Api<K>
+pub(crate) fn scope<K>(context: &Context, namespace: Option<&str>) -> Api<K>
 where
     K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + DeserializeOwned,
 {

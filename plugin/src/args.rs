@@ -91,6 +91,8 @@ pub enum Command {
     Backup(BackupArgs),
     /// List the backups in the store, and the times that a recovery can reach from each
     Backups(BackupArgs),
+    /// Restore one database from a backup while the cluster runs
+    Restore(RestoreArgs),
     /// Make a follower take writes; by default its source becomes read-only first, and nothing is lost
     Promote(PromoteArgs),
     /// Print the logs of all members and read replicas
@@ -168,6 +170,24 @@ pub struct BackupArgs {
 }
 
 #[derive(Debug, clap::Args)]
+pub struct RestoreArgs {
+    #[command(flatten)]
+    pub store: BackupArgs,
+    /// The name of the database in the backup
+    #[arg(long, value_name = "NAME")]
+    pub database: String,
+    /// The name of the restored database, which must not exist. Default: its name in the backup
+    #[arg(long, value_name = "NAME")]
+    pub new_name: Option<String>,
+    /// Also apply the archived changes up to this time
+    #[arg(long, value_name = "TIME")]
+    pub to: Option<String>,
+    /// The id of the backup, as `backups` lists it. Default: the newest backup of this cluster
+    #[arg(long, value_name = "ID")]
+    pub backup: Option<String>,
+}
+
+#[derive(Debug, clap::Args)]
 pub struct PromoteArgs {
     /// Name of the KotobaCluster that follows
     pub cluster: String,
@@ -183,7 +203,7 @@ pub struct PromoteArgs {
 
 #[derive(Clone, Copy, Debug, clap::Args)]
 pub struct WaitArgs {
-    /// Stop waiting after this time; a backup or a promotion continues
+    /// Stop waiting after this time; a backup, a restore or a promotion continues
     #[arg(long, value_name = "SECONDS", default_value_t = 3_600, value_parser = clap::value_parser!(u32).range(1..))]
     pub timeout_s: u32,
 }

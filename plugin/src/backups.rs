@@ -17,8 +17,8 @@ use crate::output::Record;
 use crate::resource::Kubernetes;
 use crate::wait::{NOT_SEEN, Seen, until};
 
-/// Kubernetes removes the job of a listing after this time if the command is interrupted.
-const LISTING_KEPT_S: i32 = 300;
+/// Kubernetes removes a job so long after its end.
+const JOB_KEPT_S: i32 = 300;
 
 /// The resource whose store and options are used.
 enum Model {
@@ -99,24 +99,9 @@ pub async fn create(kubernetes: &Kubernetes, args: BackupArgs) -> Result<String,
 
 /// Lists the store in a job of its own, because only the pods of jobs have its keys and its volume.
 pub async fn list(kubernetes: &Kubernetes, args: BackupArgs) -> Result<Vec<Record>, Error> {
-    let of_backups = match model(kubernetes, &args).await? {
-        Model::Schedule(schedule) => {
-            let cron_job = kubernetes
-                .get::<CronJob>(&format!("{}-{BACKUP}", schedule.name_any()))
-                .await?;
-            cron_job.and_then(|cron_job| cron_job.spec?.job_template.spec)
-        }
-        Model::Backup(backup) => {
-            let job = kubernetes
-                .get::<Job>(&format!("{}-{BACKUP}", backup.name_any()))
-                .await?;
-            job.and_then(|job| job.spec)
-        }
-    };
-    let owner = format!("listing-{}", k8s_openapi::jiff::Timestamp::now().as_nanosecond());
-    let job = of_backups.and_then(|spec| listing_job(spec, &args, &owner)).ok_or_else(|| {
-        Error::Refused("the store is read as by the job of a backup, and there is none: wait until a KotobaBackupSchedule is Ready".to_owned())
-    })?;
+    let arguments = [BACKUP, "list", "--output=json"].map(str::to_owned);
+    let (mut job, owner) = job_on_store(kubernetes, &args, "list", arguments.into()).await?;
+    job.spec.get_or_insert_default().active_deadline_seconds = Some(args.wait.timeout_s.into());
     let name = kubernetes.create(&job).await?.name_any();
     let output = output_of(kubernetes, &owner, args.wait).await;
     // If this fails, the job expires.
@@ -131,15 +116,48 @@ pub async fn list(kubernetes: &Kubernetes, args: BackupArgs) -> Result<Vec<Recor
     Ok(records)
 }
 
-fn listing_job(of_backups: JobSpec, args: &BackupArgs, owner: &str) -> Option<Job> {
+/// Returns a job like that of the backups, which runs another command on their store. The text names its owner.
+pub async fn job_on_store(
+    kubernetes: &Kubernetes,
+    args: &BackupArgs,
+    task: &str,
+    arguments: Vec<String>,
+) -> Result<(Job, String), Error> {
+    let of_backups = match model(kubernetes, args).await? {
+        Model::Schedule(schedule) => {
+            let cron_job = kubernetes
+                .get::<CronJob>(&format!("{}-{BACKUP}", schedule.name_any()))
+                .await?;
+            cron_job.and_then(|cron_job| cron_job.spec?.job_template.spec)
+        }
+        Model::Backup(backup) => {
+            let job = kubernetes
+                .get::<Job>(&format!("{}-{BACKUP}", backup.name_any()))
+                .await?;
+            job.and_then(|job| job.spec)
+        }
+    };
+    let owner = format!("{task}-{}", k8s_openapi::jiff::Timestamp::now().as_nanosecond());
+    let job = of_backups.and_then(|spec| derived_job(spec, &args.cluster, (task, &owner), arguments)).ok_or_else(|| {
+        Error::Refused("the store is read as by the job of a backup, and there is none: wait until a KotobaBackupSchedule is Ready".to_owned())
+    })?;
+    Ok((job, owner))
+}
+
+fn derived_job(
+    of_backups: JobSpec,
+    cluster: &str,
+    (task, owner): (&str, &str),
+    mut arguments: Vec<String>,
+) -> Option<Job> {
     let mut template = of_backups.template;
     let labels = template.metadata.as_mut()?.labels.as_mut()?;
     // Kubernetes has tied the template of a job to that job with these labels.
     labels.retain(|key, _| !key.ends_with("controller-uid") && !key.ends_with("job-name"));
     labels.insert(OWNER_LABEL.to_owned(), owner.to_owned());
-    labels.insert(TASK_LABEL.to_owned(), "list".to_owned());
+    labels.insert(TASK_LABEL.to_owned(), task.to_owned());
     let metadata = ObjectMeta {
-        generate_name: Some(format!("{}-list-", args.cluster)),
+        generate_name: Some(format!("{cluster}-{task}-")),
         labels: Some(labels.clone()),
         ..ObjectMeta::default()
     };
@@ -150,16 +168,13 @@ fn listing_job(of_backups: JobSpec, args: &BackupArgs, owner: &str) -> Option<Jo
         .iter_mut()
         .find(|container| container.name == CONTAINER)?;
     let store = container.args.take()?.pop()?;
-    container.args = Some(
-        [BACKUP, "list", "--output=json", "--", &store]
-            .map(str::to_owned)
-            .into(),
-    );
+    arguments.extend(["--".to_owned(), store]);
+    container.args = Some(arguments);
     let spec = JobSpec {
         template,
         backoff_limit: Some(0),
-        active_deadline_seconds: Some(args.wait.timeout_s.into()),
-        ttl_seconds_after_finished: Some(LISTING_KEPT_S),
+        active_deadline_seconds: of_backups.active_deadline_seconds,
+        ttl_seconds_after_finished: Some(JOB_KEPT_S),
         ..JobSpec::default()
     };
     Some(Job {
@@ -169,7 +184,7 @@ fn listing_job(of_backups: JobSpec, args: &BackupArgs, owner: &str) -> Option<Jo
     })
 }
 
-async fn output_of(kubernetes: &Kubernetes, owner: &str, wait: WaitArgs) -> Result<String, Error> {
+pub async fn output_of(kubernetes: &Kubernetes, owner: &str, wait: WaitArgs) -> Result<String, Error> {
     let deleted = || Error::Failed("the job that reads the store was deleted".to_owned());
     until(wait, async || {
         let mut jobs = read_jobs(&kubernetes.client, &kubernetes.namespace, owner)

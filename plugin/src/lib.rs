@@ -15,6 +15,7 @@ mod output;
 mod report;
 mod requests;
 mod resource;
+mod restore;
 pub mod run;
 mod show;
 mod table;

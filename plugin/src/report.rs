@@ -7,7 +7,7 @@ use k8s_openapi::api::batch::v1::{CronJob, Job};
 use k8s_openapi::api::core::v1::{Event, PersistentVolumeClaim, Pod, Service};
 use k8s_openapi::api::networking::v1::NetworkPolicy;
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
-use kotoba_operator::crd::{KotobaBackup, KotobaBackupSchedule};
+use kotoba_operator::crd::{KotobaBackup, KotobaBackupSchedule, KotobaDatabase, KotobaUser};
 use kotoba_operator::names::{
     CLUSTER_LABEL, CONTAINER, DISK_ANNOTATION, MEMBER_ANNOTATION, MOVE_ANNOTATION, OPERATOR, PAUSED_ANNOTATION,
     READ_REPLICA_OF_LABEL, REPLACE_ANNOTATION,
@@ -88,6 +88,9 @@ impl Collector<'_> {
         self.add("", |backup: &KotobaBackup| backup.spec.cluster == name).await;
         self.add("", |schedule: &KotobaBackupSchedule| schedule.spec.cluster == name)
             .await;
+        self.add("", |database: &KotobaDatabase| database.spec.cluster == name)
+            .await;
+        self.add("", |user: &KotobaUser| user.spec.cluster == name).await;
         self.add_all::<StatefulSet>(&of_members).await;
         self.add_all::<Service>(&of_members).await;
         self.add_all::<PodDisruptionBudget>(&of_members).await;

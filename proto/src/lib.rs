@@ -33,8 +33,18 @@ impl std::fmt::Debug for v1::SetUserRequest {
     }
 }
 
+impl std::fmt::Debug for v1::SetManagedUserRequest {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let mut fields = f.debug_struct("SetManagedUserRequest");
+        fields.field("user", &self.user).finish_non_exhaustive()
+    }
+}
+
 /// The encoded file descriptors, for server reflection.
 pub const FILE_DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"));
 
 /// Largest message that members and clients accept on the client port. One partition takes at most 4 MiB of a request.
 pub const MAX_MESSAGE_BYTES: usize = 16 << 20;
+
+/// The name of the issuer whose tokens belong to the service accounts of Kubernetes.
+pub const SERVICE_ACCOUNT_ISSUER: &str = "kubernetes";

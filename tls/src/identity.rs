@@ -13,6 +13,8 @@ pub enum Identity {
     /// The jobs of backups and restores.
     Backup,
     User(String),
+    /// The program that fetches the keys of this issuer of tokens.
+    Issuer(String),
 }
 
 impl Identity {
@@ -24,7 +26,11 @@ impl Identity {
             "member" => Some(Identity::Member),
             "operator" => Some(Identity::Operator),
             "backup" => Some(Identity::Backup),
-            other => Some(Identity::User(other.strip_prefix("user/")?.to_owned())),
+            other => match other.split_once('/')? {
+                ("user", name) => Some(Identity::User(name.to_owned())),
+                ("issuer", name) => Some(Identity::Issuer(name.to_owned())),
+                _ => None,
+            },
         })
     }
 
@@ -46,6 +52,7 @@ impl fmt::Display for Identity {
             Identity::Operator => write!(f, "{PREFIX}operator"),
             Identity::Backup => write!(f, "{PREFIX}backup"),
             Identity::User(name) => write!(f, "{PREFIX}user/{name}"),
+            Identity::Issuer(name) => write!(f, "{PREFIX}issuer/{name}"),
         }
     }
 }

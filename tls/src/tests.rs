@@ -47,7 +47,8 @@ async fn handshake(client: &Client, host: &str, server: &Server) -> Result<Optio
 async fn a_server_knows_each_client_by_its_certificate() {
     let ca = Authority::generate(None).unwrap();
     let (server, user) = (server(&files(&ca)), Identity::User("ada".to_owned()));
-    for identity in [Identity::Member, Identity::Operator, Identity::Backup, user] {
+    let issuer = Identity::Issuer("corp".to_owned());
+    for identity in [Identity::Member, Identity::Operator, Identity::Backup, user, issuer] {
         let client = Client::new(Some(ca.certificate()), Some(&issue(&ca, identity.clone()))).unwrap();
         let known = handshake(&client, "db.example", &server).await.unwrap();
         assert_eq!(known.unwrap().identity, identity);

@@ -77,6 +77,75 @@ spec:
                     - Admin
                     - Backup
                     type: string
+                  issuers:
+                    description: The OpenID Connect providers whose tokens are accepted as logins. For each, a pod fetches the public keys.
+                    items:
+                      properties:
+                        audience:
+                          description: The value that the claim `aud` of a token must contain.
+                          maxLength: 512
+                          minLength: 1
+                          type: string
+                        caConfigMap:
+                          description: Name of a ConfigMap whose key ca.crt holds the CA of the issuer's server. By default, the public CAs are trusted.
+                          maxLength: 253
+                          minLength: 1
+                          nullable: true
+                          type: string
+                        groupsClaim:
+                          description: The claim that lists the groups of a token. Dots lead into nested claims. Default groups.
+                          maxLength: 512
+                          minLength: 1
+                          nullable: true
+                          type: string
+                        mappings:
+                          description: The roles that the members of groups get.
+                          items:
+                            properties:
+                              group:
+                                description: The name of a group in the tokens.
+                                maxLength: 512
+                                minLength: 1
+                                type: string
+                              role:
+                                description: The name of a role as SHOW ROLES lists it, such as reader, editor, architect or admin.
+                                maxLength: 63
+                                minLength: 1
+                                type: string
+                            required:
+                            - group
+                            - role
+                            type: object
+                          maxItems: 100
+                          type: array
+                        name:
+                          description: A name of at most 15 characters. The users of the issuer are called NAME:SUBJECT.
+                          maxLength: 15
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          type: string
+                        url:
+                          description: The value of the claim `iss` in the tokens. The keys are found by OpenID Connect discovery at this URL.
+                          maxLength: 512
+                          pattern: ^https://
+                          type: string
+                      required:
+                      - audience
+                      - name
+                      - url
+                      type: object
+                      x-kubernetes-validations:
+                      - message: 'the issuer kubernetes is reserved for access.serviceAccounts: choose another name'
+                        rule: self.name != 'kubernetes'
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                  serviceAccounts:
+                    description: |-
+                      If true, pods can log in with the tokens of their service accounts. A KotobaUser gives a service account its rights.
+                      The audience of the tokens is kotoba.dev/NAMESPACE/NAME of this cluster. Default false.
+                    type: boolean
                   users:
                     description: |-
                       Users in addition to admin, whose password is in the Secret NAME-admin. The operator does not change users that

@@ -4,7 +4,14 @@
   resources: [kotobaclusters, kotobabackups, kotobabackupschedules]
   verbs: [get, list, watch]
 - apiGroups: [kotoba.dev]
-  resources: [kotobaclusters/status, kotobabackups/status, kotobabackupschedules/status]
+  resources: [kotobadatabases, kotobausers]
+  verbs: [list, watch]
+# Only as a dry run, which tells whether the namespace or the CRD is being deleted. No database is dropped then.
+- apiGroups: [kotoba.dev]
+  resources: [kotobadatabases]
+  verbs: [create]
+- apiGroups: [kotoba.dev]
+  resources: [kotobaclusters/status, kotobabackups/status, kotobabackupschedules/status, kotobadatabases/status, kotobausers/status]
   verbs: [patch]
 # Owner references that block deletion may only be set by who may update the owner's finalizers.
 - apiGroups: [kotoba.dev]

@@ -12,11 +12,11 @@ metadata:
 rules:
   {{- if eq $role "view" }}
   - apiGroups: [kotoba.dev]
-    resources: [kotobaclusters, kotobaclusters/status, kotobaclusters/scale, kotobabackups, kotobabackupschedules]
+    resources: [kotobaclusters, kotobaclusters/status, kotobaclusters/scale, kotobabackups, kotobabackupschedules, kotobadatabases, kotobausers]
     verbs: [get, list, watch]
   {{- else if eq $role "edit" }}
   - apiGroups: [kotoba.dev]
-    resources: [kotobaclusters, kotobabackups, kotobabackupschedules]
+    resources: [kotobaclusters, kotobabackups, kotobabackupschedules, kotobadatabases, kotobausers]
     verbs: [create, update, patch, delete, deletecollection]
   - apiGroups: [kotoba.dev]
     resources: [kotobaclusters/scale]
@@ -27,6 +27,9 @@ rules:
     resources:
       [kotobaclusters/status, kotobaclusters/finalizers, kotobabackups/status, kotobabackups/finalizers, kotobabackupschedules/status, kotobabackupschedules/finalizers]
     verbs: [update, patch]
+  - apiGroups: [kotoba.dev]
+    resources: [kotobadatabases/status, kotobausers/status]
+    verbs: [patch]
   - apiGroups: [""]
     resources: [pods/resize]
     verbs: [patch]

@@ -431,6 +431,16 @@ pub const ALL: &[Step] = &[
         life::logins::blocked_rotation
     ),
     life_step!(
+        "tenants",
+        "two applications get their databases and logins, and a dropped database is restored under a writer",
+        life::tenants::two_databases
+    ),
+    life_step!(
+        "oidc",
+        "a job fetches the keys of an issuer, whose tokens then log in",
+        life::tenants::open_id_connect
+    ),
+    life_step!(
         "wrong-image",
         "scheduled backups continue while spec.image is mistyped",
         life::backups::wrong_image

@@ -62,6 +62,19 @@ pub enum CertCommand {
         /// Name of the user, as given to `kotoba user set`
         name: String,
     },
+    /// Write a certificate and key, NAME.crt and NAME.key, which may only replace the keys of one issuer of tokens. The
+    /// certificate never expires
+    #[command(after_help = "Examples:
+  kotoba cert issuer authority/ sync/ corp
+  kotoba issuer sync corp --ca sync/ca.crt --cert sync/corp.crt --key sync/corp.key")]
+    Issuer {
+        #[arg(value_name = "CA_DIR")]
+        authority: PathBuf,
+        #[arg(value_name = "DIR")]
+        folder: PathBuf,
+        /// Name of the issuer, as given to `kotoba issuer set`
+        name: String,
+    },
 }
 
 /// Name, content and mode of each file.
@@ -84,31 +97,12 @@ pub(super) fn run(command: CertCommand, output: &mut Output<impl Write>) -> Resu
             authority,
             folder,
             name,
-        } => {
-            check_user_name(&name).map_err(CliError::Usage)?;
-            if ["ca", "member", "tls"].contains(&name.to_lowercase().as_str()) {
-                return Err(CliError::Usage(format!(
-                    "the file name {name}.crt is reserved for members: choose another user name"
-                )));
-            }
-            let (authority, names) = (open(&authority)?, [format!("{name}.crt"), format!("{name}.key")]);
-            let identity = Identity::User(name);
-            let present = files::read(&folder.join(&names[0]))
-                .ok()
-                .and_then(|pem| Identity::in_pem(&pem));
-            let taken = names.iter().map(|name| folder.join(name)).find(|file| file.exists());
-            if let Some(taken) = taken.filter(|_| present.as_ref() != Some(&identity)) {
-                return Err(CliError::Refused(format!(
-                    "{} exists, and is not of an earlier certificate of this user: delete it, or choose another folder",
-                    taken.display()
-                )));
-            }
-            let own = authority.issue(&identity, SystemTime::now()).map_err(usage)?;
-            (
-                folder.clone(),
-                [bundle(&folder, &authority), pair([&names[0], &names[1]], own)].concat(),
-            )
-        }
+        } => (folder.clone(), for_login(&authority, &folder, &name, Identity::User)?),
+        CertCommand::Issuer {
+            authority,
+            folder,
+            name,
+        } => (folder.clone(), for_login(&authority, &folder, &name, Identity::Issuer)?),
     };
     for (name, text, mode) in &written {
         let failed = |error| CliError::Refused(format!("cannot write {}: {error}", folder.join(name).display()));
@@ -116,6 +110,34 @@ pub(super) fn run(command: CertCommand, output: &mut Output<impl Write>) -> Resu
     }
     let files = written.iter().map(|(name, ..)| folder.join(name).display().to_string());
     Ok(output.records(files.map(|file| Record::new().field("file", file)))?)
+}
+
+fn for_login(
+    authority: &Path,
+    folder: &Path,
+    name: &str,
+    identity: fn(String) -> Identity,
+) -> Result<Written, CliError> {
+    check_user_name(name).map_err(CliError::Usage)?;
+    if ["ca", "member", "tls"].contains(&name.to_lowercase().as_str()) {
+        return Err(CliError::Usage(format!(
+            "the file name {name}.crt is reserved for members: choose another user name"
+        )));
+    }
+    let (authority, names) = (open(authority)?, [format!("{name}.crt"), format!("{name}.key")]);
+    let identity = identity(name.to_owned());
+    let present = files::read(&folder.join(&names[0]))
+        .ok()
+        .and_then(|pem| Identity::in_pem(&pem));
+    let taken = names.iter().map(|name| folder.join(name)).find(|file| file.exists());
+    if let Some(taken) = taken.filter(|_| present.as_ref() != Some(&identity)) {
+        return Err(CliError::Refused(format!(
+            "{} exists, and is not of an earlier certificate of this user: delete it, or choose another folder",
+            taken.display()
+        )));
+    }
+    let own = authority.issue(&identity, SystemTime::now()).map_err(usage)?;
+    Ok([bundle(folder, &authority), pair([&names[0], &names[1]], own)].concat())
 }
 
 /// Clients rely on the issuer and on the hosts of the certificate that is there.

@@ -116,6 +116,8 @@ enum Principal {
     },
     /// The subject of a token that is bound to no user. Its groups give its roles.
     Subject(Arc<Bearer>),
+    /// It may only replace the keys of this issuer.
+    Issuer(String),
 }
 
 impl Authorizer {
@@ -196,7 +198,7 @@ impl Authorizer {
         // The gateway opens when the catalogue here has caught up.
         let is_current = running.is_some_and(|running| running.has_gateway());
         match caller.authenticate(access, is_current, call).await {
-            Ok(Principal::Anonymous | Principal::User { .. } | Principal::Subject(_))
+            Ok(Principal::Anonymous | Principal::User { .. } | Principal::Subject(_) | Principal::Issuer(_))
                 if !is_current && call.need != Need::Status && call != BOOTSTRAP =>
             {
                 Err(Refusal::Starting)
@@ -277,6 +279,7 @@ impl Caller {
             Some(Identity::Member) => Principal::Member,
             Some(Identity::Operator) => Principal::Operator,
             Some(Identity::Backup) => user(BACKUP_JOB, Role::Backup),
+            Some(Identity::Issuer(name)) => Principal::Issuer(name.clone()),
             Some(Identity::User(name)) => {
                 self.principal = user(name, access.users.get(name).map_or(Role::None, |user| user.role));
                 self.note_login(blake3::hash(name.as_bytes()), call);
@@ -407,7 +410,8 @@ impl Caller {
             || match &self.principal {
                 Principal::Anonymous => false,
                 Principal::Member => true,
-                Principal::Operator => matches!(need, Need::Status | Need::Admin),
+                Principal::Operator => matches!(need, Need::Status | Need::Admin | Need::IssuerKeys),
+                Principal::Issuer(_) => need == Need::IssuerKeys,
                 Principal::User { name, role } => {
                     need.is_met_by(*role) || (need.is_met_by(Role::Writer) && self.has_granted_roles(name))
                 }
@@ -427,6 +431,7 @@ impl Caller {
             Principal::Anonymous => ANONYMOUS,
             Principal::Member => "(member)",
             Principal::Operator => "(operator)",
+            Principal::Issuer(_) => "(issuer)",
             Principal::User { name, .. } => name,
             Principal::Subject(bearer) => &bearer.name,
         }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use kotoba_graph::limits::shortened;
 use kotoba_state::meta::{Actions, DEFAULT_DATABASE, Privileges, Role};
 
-use super::table::PRIVILEGE;
+use super::table::{ISSUER_OF_OTHERS, PRIVILEGE};
 use super::{BACKUP_JOB, Caller, Principal, Refusal};
 
 impl Caller {
@@ -16,7 +16,7 @@ impl Caller {
         };
         let access = &catalogue.access;
         let (own, of_roles) = match &self.principal {
-            Principal::Anonymous | Principal::Operator => (Role::None, Privileges::default()),
+            Principal::Anonymous | Principal::Operator | Principal::Issuer(_) => (Role::None, Privileges::default()),
             Principal::Member => (Role::Admin, Privileges::default()),
             Principal::User { name, role } if name == BACKUP_JOB => (*role, Privileges::default()),
             Principal::User { name, .. } => {
@@ -55,6 +55,20 @@ impl Caller {
                 database,
             },
         ))
+    }
+
+    /// Returns whether the caller has the certificate of this issuer.
+    pub fn is_issuer(&self, name: &str) -> bool {
+        matches!(&self.principal, Principal::Issuer(own) if own == name)
+    }
+
+    /// Admits an admin, or a caller with the certificate of this issuer.
+    pub fn require_issuer(&self, name: &str) -> Result<(), Refusal> {
+        if self.is_issuer(name) {
+            Ok(())
+        } else {
+            self.require(ISSUER_OF_OTHERS)
+        }
     }
 
     pub(super) fn has_granted_roles(&self, name: &str) -> bool {
@@ -104,7 +118,7 @@ impl Caller {
                     home: None,
                 });
             }
-            Principal::Anonymous | Principal::Member | Principal::Operator => return None,
+            Principal::Anonymous | Principal::Member | Principal::Operator | Principal::Issuer(_) => return None,
         };
         let catalogue = self.authorizer.catalogue()?;
         let profile = catalogue.access.roles.profiles.get(name);

@@ -13,6 +13,8 @@ pub enum Need {
     Write,
     Backup,
     Admin,
+    /// The role admin, or the certificate of an issuer. The call itself checks which issuer that is.
+    IssuerKeys,
     /// A member's certificate, once members require TLS.
     Member,
 }
@@ -30,7 +32,7 @@ const fn call(path: &'static str, need: Need) -> Call {
         Need::Nothing | Need::Member => None,
         Need::Status | Need::Read => Some(Audited::All),
         Need::Write => Some(Audited::Writes),
-        Need::Backup | Need::Admin => Some(Audited::Admin),
+        Need::Backup | Need::Admin | Need::IssuerKeys => Some(Audited::Admin),
     };
     Call { path, need, audited }
 }
@@ -59,9 +61,11 @@ pub const OWN_PASSWORD: Call = quiet("ALTER CURRENT USER", Need::Read);
 /// The audit log has this name for a privilege that is missing in a database.
 pub const PRIVILEGE: Call = quiet("Privilege", Need::Read);
 
+pub const ISSUER_OF_OTHERS: Call = quiet("SetIssuerKeys for another issuer", Need::Admin);
+
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 76] = [
+pub const GRPC: [Call; 82] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -102,9 +106,15 @@ pub const GRPC: [Call; 76] = [
     quiet("/kotoba.v1.AccessService/RemoveUser", Need::Admin),
     quiet("/kotoba.v1.AccessService/SetPolicy", Need::Admin),
     quiet("/kotoba.v1.IssuerService/SetIssuer", Need::Admin),
-    quiet("/kotoba.v1.IssuerService/SetIssuerKeys", Need::Admin),
+    quiet("/kotoba.v1.IssuerService/SetIssuerKeys", Need::IssuerKeys),
     quiet("/kotoba.v1.IssuerService/RemoveIssuer", Need::Admin),
-    quiet("/kotoba.v1.IssuerService/ListIssuers", Need::Admin),
+    quiet("/kotoba.v1.IssuerService/ListIssuers", Need::IssuerKeys),
+    quiet("/kotoba.v1.ResourceService/ListResources", Need::Admin),
+    quiet("/kotoba.v1.ResourceService/CreateDatabase", Need::Admin),
+    quiet("/kotoba.v1.ResourceService/NoteDatabase", Need::Admin),
+    quiet("/kotoba.v1.ResourceService/DropDatabase", Need::Admin),
+    quiet("/kotoba.v1.ResourceService/SetManagedUser", Need::Admin),
+    quiet("/kotoba.v1.ResourceService/RemoveManagedUser", Need::Admin),
     call("/kotoba.v1.AdminService/WhoAmI", Need::Status),
     BOOTSTRAP,
     call("/kotoba.v1.AdminService/Rebalance", Need::Admin),
@@ -182,7 +192,7 @@ impl Need {
             Need::Status | Need::Read => role != Role::None,
             Need::Write => matches!(role, Role::Writer | Role::Admin),
             Need::Backup => matches!(role, Role::Backup | Role::Admin),
-            Need::Admin => role == Role::Admin,
+            Need::Admin | Need::IssuerKeys => role == Role::Admin,
             Need::Member => false,
         }
     }
@@ -192,7 +202,7 @@ impl Need {
             Need::Nothing | Need::Status | Need::Read => "the role reader",
             Need::Write => "the role writer",
             Need::Backup => "the role backup",
-            Need::Admin => "the role admin",
+            Need::Admin | Need::IssuerKeys => "the role admin",
             Need::Member => "the certificate of a member",
         }
     }

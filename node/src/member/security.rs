@@ -119,3 +119,27 @@ pub fn role_message(role: Role) -> v1::Role {
         Role::Backup => v1::Role::Backup,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use kotoba_state::meta::{KeyMaterial, SigningKey};
+
+    use super::*;
+
+    #[test]
+    fn only_fetched_keys_grow_old() {
+        let key = SigningKey {
+            id: None,
+            material: KeyMaterial::P256(Vec::new()),
+        };
+        for (fetched_ms, minutes, is_old) in [(Some(0), 59, false), (Some(0), 61, true), (None, 61, false)] {
+            let all = vec![key.clone()];
+            let finding = finding_of_keys(
+                "corp",
+                &SigningKeys { all, fetched_ms },
+                Duration::from_secs(minutes * 60),
+            );
+            assert_eq!(finding.is_some_and(|text| text.contains("were last fetched")), is_old);
+        }
+    }
+}

@@ -11,15 +11,19 @@ use kotoba_state::meta::{AccessChange, Claims, Issuer, IssuerChange, LEVEL_OF_DA
 use tonic::codegen::http::Extensions;
 use tonic::{Request, Response, Status};
 
+use super::authorized::{caller_of, refusal_status};
 use super::backup::newest_catalogue;
 use super::client::{Answer, ClientEndpoint};
 use crate::access::read_key_set;
+use crate::access::table::Need;
 
 #[tonic::async_trait]
 impl IssuerService for ClientEndpoint {
-    async fn list_issuers(&self, _: Request<ListIssuersRequest>) -> Answer<ListIssuersResponse> {
-        let catalogue = newest_catalogue(&*self.member()?).await?;
-        let issuers = catalogue.access.issuers.into_iter().map(listed).collect();
+    async fn list_issuers(&self, request: Request<ListIssuersRequest>) -> Answer<ListIssuersResponse> {
+        let (caller, _) = caller_of(request.extensions())?;
+        let mut issuers = newest_catalogue(&*self.member()?).await?.access.issuers;
+        issuers.retain(|name, _| caller.may(Need::Admin) || caller.is_issuer(name));
+        let issuers = issuers.into_iter().map(listed).collect();
         Ok(Response::new(ListIssuersResponse { issuers }))
     }
 
@@ -52,6 +56,8 @@ impl IssuerService for ClientEndpoint {
             all: read_key_set(&keys).map_err(invalid)?,
             fetched_ms: Some(jiff::Timestamp::now().as_millisecond().cast_unsigned()),
         };
+        let allowed = caller_of(&extensions)?.0.require_issuer(&name);
+        allowed.map_err(|refusal| refusal_status(&self.process, &refusal))?;
         if self
             .issuer_named(&name)
             .await?
@@ -100,6 +106,7 @@ fn stored(given: v1::Issuer) -> Result<Issuer, String> {
             audience: given.audience,
             groups: given.groups_claim,
         },
+        note: given.note,
         ..Issuer::default()
     };
     for GroupRole { group, role } in given.mappings {
@@ -132,6 +139,7 @@ fn listed((name, issuer): (String, Issuer)) -> ListedIssuer {
             groups_claim: issuer.claims.groups,
             mappings: mappings.collect(),
             bindings: bindings.collect(),
+            note: issuer.note,
         }),
         key_count: issuer.keys.all.len() as u32,
         keys_fetched_ms: issuer.keys.fetched_ms,

@@ -20,10 +20,12 @@ mod home_slots;
 mod issuers;
 mod joining;
 mod leaving;
+mod managed_users;
 mod metered;
 mod peer;
 mod peer_port;
 mod raft;
+mod resources;
 mod scale;
 mod settings;
 mod upgrade;
@@ -48,6 +50,7 @@ use kotoba_proto::v1::database_service_server::DatabaseServiceServer;
 use kotoba_proto::v1::issuer_service_server::IssuerServiceServer;
 use kotoba_proto::v1::peer_service_server::PeerServiceServer;
 use kotoba_proto::v1::replay_service_server::ReplayServiceServer;
+use kotoba_proto::v1::resource_service_server::ResourceServiceServer;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 use tonic::server::NamedService;
@@ -133,6 +136,7 @@ pub async fn serve_clients(
     let access = AccessServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_ADMIN_MESSAGE_BYTES);
     let databases = DatabaseServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_ADMIN_MESSAGE_BYTES);
     let issuers = IssuerServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_ADMIN_MESSAGE_BYTES);
+    let resources = ResourceServiceServer::new(endpoint.clone()).max_decoding_message_size(MAX_ADMIN_MESSAGE_BYTES);
     let service = ClusterServiceServer::new(Metered::new(endpoint, metrics.requests.clone()))
         .max_decoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES)
         .max_encoding_message_size(kotoba_proto::MAX_MESSAGE_BYTES);
@@ -152,6 +156,7 @@ pub async fn serve_clients(
         name_of(&access),
         name_of(&databases),
         name_of(&issuers),
+        name_of(&resources),
     ];
     let health = HealthServer::new(HealthEndpoint {
         process: process.clone(),
@@ -170,6 +175,7 @@ pub async fn serve_clients(
         .add_service(authorized(&authorizer, access))
         .add_service(authorized(&authorizer, databases))
         .add_service(authorized(&authorizer, issuers))
+        .add_service(authorized(&authorizer, resources))
         .add_service(authorized(&authorizer, backups))
         .add_service(authorized(&authorizer, changes))
         .add_service(authorized(&authorizer, replay))

@@ -125,6 +125,7 @@ fn each_port_lists_the_services_that_it_has() {
                 "kotoba.v1.DatabaseService",
                 "kotoba.v1.IssuerService",
                 "kotoba.v1.ReplayService",
+                "kotoba.v1.ResourceService",
             ]
         );
         assert_eq!(

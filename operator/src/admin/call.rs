@@ -49,6 +49,21 @@ impl CallError {
             CallError::Address { .. } | CallError::Connect { .. } | CallError::Timeout { .. } => false,
         }
     }
+
+    /// Returns the member's words if asking again at once is of no use.
+    pub fn lasting_cause(&self) -> Option<&str> {
+        let CallError::Refused { status, .. } = self else {
+            return None;
+        };
+        match status.code() {
+            Code::FailedPrecondition | Code::InvalidArgument => Some(status.message()),
+            Code::Unimplemented => Some(
+                "the image of the cluster is too old: set spec.image to a current release, and run `kotoba upgrade finish` when \
+                 all pods have that image",
+            ),
+            _ => None,
+        }
+    }
 }
 
 /// Makes one call on a connection of its own, so that it always reaches the process that has the address now.

@@ -2,6 +2,8 @@
 //! many run at once; nothing is retried here, because the next pass decides anew.
 
 mod call;
+mod issuers;
+mod resources;
 mod route;
 
 use std::sync::Arc;

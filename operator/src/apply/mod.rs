@@ -5,6 +5,7 @@
 mod changes;
 mod claims;
 mod deletions;
+mod issuers;
 mod migration;
 mod objects;
 mod outcome;
@@ -18,13 +19,14 @@ mod step;
 
 pub use changes::{keep_job, set_retention};
 pub use claims::{grow_claims, mark_claims, mark_move};
+pub use issuers::{change_issuers, keep_jobs};
 pub use migration::apply_migration;
 pub use objects::{apply_objects, apply_or_delete, create, delete_job};
 pub use outcome::{Applied, Done, StepOutcome};
 pub use owners::disown_claims;
 pub use read_replicas::apply_read_replicas;
 pub use refusals::Refusals;
-pub use security::{apply_secrets, change_access};
+pub use security::{apply_secrets, change_access, write_secret};
 pub use status::{write_status, write_status_of};
 pub use step::perform;
 

@@ -24,6 +24,8 @@ pub struct Applied {
     pub retention_failure: Option<String>,
     /// Why Kubernetes has not taken the job of a follower.
     pub follow_job_failure: Option<String>,
+    /// Why an issuer of tokens or its job was not changed.
+    pub issuer_failure: Option<String>,
 }
 
 /// How the one step of the plan went.

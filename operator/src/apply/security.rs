@@ -28,11 +28,7 @@ pub async fn apply_secrets(
     refusals: &mut Refusals,
 ) -> Result<bool, Error> {
     for secret in &built.secrets {
-        let written = match secret.metadata.resource_version {
-            Some(_) => apply(client, secret).await.map(drop),
-            None => create(client, secret).await,
-        };
-        if refusals.note(written)?.is_none() {
+        if refusals.note(write_secret(client, secret).await)?.is_none() {
             return Ok(false);
         }
     }
@@ -58,21 +54,21 @@ async fn set_owners(client: &Client, name: &ClusterName, change: &NewOwners) -> 
     })
 }
 
-/// Fails where another writer has made it meanwhile.
-async fn create(client: &Client, secret: &Secret) -> Result<(), Error> {
+/// Fails if another writer has created or changed the Secret since it was read.
+pub async fn write_secret(client: &Client, secret: &Secret) -> Result<Secret, Error> {
+    if secret.metadata.resource_version.is_some() {
+        return apply(client, secret).await;
+    }
     let api: Api<Secret> = Api::namespaced(client.clone(), &secret.namespace().unwrap_or_default());
     let params = PostParams {
         dry_run: false,
         field_manager: Some(OPERATOR.to_owned()),
     };
-    api.create(&params, secret)
-        .await
-        .map(drop)
-        .map_err(|source| Error::Object {
-            kind: "Secret".to_owned(),
-            name: secret.name_any(),
-            source,
-        })
+    api.create(&params, secret).await.map_err(|source| Error::Object {
+        kind: "Secret".to_owned(),
+        name: secret.name_any(),
+        source,
+    })
 }
 
 /// Gives why a change has failed; the next pass decides anew.

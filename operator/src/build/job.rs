@@ -1,6 +1,7 @@
 //! Jobs that run `kotoba backup`, `restore` and `migrate` from the cluster's own image. They alone get the credentials of a store.
 
 mod endless;
+mod issuer;
 mod migration;
 
 use std::collections::BTreeMap;
@@ -26,10 +27,12 @@ use crate::validate::{ValidatedCluster, quantity};
 pub const BACKUP: &str = "backup";
 pub const DRILL: &str = "drill";
 pub const ARCHIVE: &str = "archive";
+pub const ISSUER: &str = "issuer";
 const RESTORE: &str = "restore";
 const MIGRATE: &str = "migrate";
 const PROMOTE: &str = "promote";
 const WITH_USERS: &str = "--with-users";
+const REPORT: &str = "--report=/dev/termination-log";
 const STORE_DIRECTORY: &str = "/backups";
 const SCRATCH_DIRECTORY: &str = "/scratch";
 const CA_DIRECTORY: &str = "/etc/kotoba/store";
@@ -342,19 +345,17 @@ impl Jobs<'_> {
             .volume_mounts
             .get_or_insert_default()
             .push(mount(TLS_VOLUME, TLS_DIRECTORY, true));
-        let files = [("KOTOBA_CA", CA), ("KOTOBA_CERT", keys[0]), ("KOTOBA_KEY", keys[1])];
-        let variables =
-            files.map(|(name, file)| typed(json!({ "name": name, "value": format!("{TLS_DIRECTORY}/{file}") })));
-        container.env.get_or_insert_default().extend::<[EnvVar; 3]>(variables);
+        container
+            .env
+            .get_or_insert_default()
+            .extend(certificate_variables(keys));
     }
 
     fn container(&self, task: &Task) -> Container {
         let place = task
             .store
             .map(|store| ["--", store.url.as_deref().unwrap_or(STORE_DIRECTORY)]);
-        let last = ["--report=/dev/termination-log"]
-            .into_iter()
-            .chain(place.into_iter().flatten());
+        let last = [REPORT].into_iter().chain(place.into_iter().flatten());
         let store = task.store.cloned().unwrap_or_default();
         let arguments = task.arguments.iter().map(String::as_str).chain(last);
         let endpoint_variable = match store.url.as_ref().and_then(|url| url.split_once("://")) {
@@ -469,6 +470,11 @@ fn with_pod_digest(mut metadata: ObjectMeta, job: &JobSpec) -> ObjectMeta {
 fn digest(pod: &impl serde::Serialize) -> String {
     let text = serde_json::to_vec(pod).expect("a pod has a JSON form");
     blake3::hash(&text).to_hex()[..10].to_owned()
+}
+
+fn certificate_variables([certificate, key]: [&str; 2]) -> [EnvVar; 3] {
+    let files = [("KOTOBA_CA", CA), ("KOTOBA_CERT", certificate), ("KOTOBA_KEY", key)];
+    files.map(|(name, file)| typed(json!({ "name": name, "value": format!("{TLS_DIRECTORY}/{file}") })))
 }
 
 fn add_volume(pod: &mut PodSpec, name: &str, mut source: Value, path: &str, is_read_only: bool) {

@@ -93,6 +93,18 @@ pub fn follow_job(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, 
     Some(jobs(cluster, observed, plan, platform).follow(cluster.follow.as_ref()?))
 }
 
+/// Returns none if the jobs of the issuers stay as they are.
+pub fn issuer_jobs(
+    cluster: &ValidatedCluster,
+    observed: &Observed,
+    plan: &Plan,
+    platform: &Platform,
+) -> Option<Vec<Job>> {
+    let issuers = plan.issuers.jobs.as_ref()?;
+    let jobs = jobs(cluster, observed, plan, platform);
+    Some(issuers.iter().map(|issuer| jobs.issuer(issuer)).collect())
+}
+
 fn jobs<'a>(
     cluster: &'a ValidatedCluster,
     observed: &'a Observed,

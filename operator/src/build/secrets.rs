@@ -25,7 +25,9 @@ const PASSWORD_LENGTH: usize = 32;
 
 const CLAIM_KIND: &str = "PersistentVolumeClaim";
 
-type Data = BTreeMap<String, String>;
+pub const TLS_TYPE: &str = "kubernetes.io/tls";
+
+pub type Data = BTreeMap<String, String>;
 
 /// It has no `Debug`.
 #[derive(Default)]
@@ -60,10 +62,11 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan) -> Re
         built,
     };
     if let Some((authority, data)) = builder.certificates(&plan.certificates)? {
-        let trusted = builder.trusted_by_clients(&data);
+        let trusted = observed.secrets.trusted_by_clients(cluster, &data[CA]);
         // Until then not all members would take its certificates.
-        if !cluster.security.certificate_secrets.is_empty() && is_issued_by(&data[MEMBER[0]], authority.certificate()) {
-            builder.certificates_of_users(&authority, &trusted)?;
+        let are_issued = |certificate: &String| is_issued_by(certificate, authority.certificate());
+        if data.get(MEMBER[0]).is_some_and(are_issued) {
+            builder.certificates_for_logins(&authority, &trusted)?;
         }
         builder.built.ca_map = (!observed.secrets.ca_map_is_taken).then(|| ConfigMap {
             metadata: metadata(cluster, &cluster.name.ca_map()),
@@ -72,7 +75,7 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan) -> Re
         });
     }
     for NewPassword { user, secret, .. } in &plan.access.new_passwords {
-        let password = Alphanumeric.sample_string(&mut rand::rng(), PASSWORD_LENGTH);
+        let password = new_password();
         let annotation = (GENERATED_ANNOTATION.to_owned(), password_digest(password.as_bytes()));
         let data = [
             ("username".to_owned(), user.clone()),
@@ -150,31 +153,23 @@ impl Builder<'_> {
         }
     }
 
-    fn trusted_by_clients(&self, data: &Data) -> String {
-        let own = self.cluster.security.clients.secret_name.as_ref();
-        let own = own.and_then(|name| self.observed.secrets.found.get(name)?.data.get(CA));
-        own.into_iter()
-            .chain([&data[CA]])
-            .flat_map(|bundle| certificates_in(bundle))
-            .collect()
-    }
-
-    fn certificates_of_users(&mut self, authority: &Authority, trusted: &str) -> Result<(), Error> {
-        for (user, name) in &self.cluster.security.certificate_secrets {
-            let before = match self.observed.secrets.found.get(name) {
+    fn certificates_for_logins(&mut self, authority: &Authority, trusted: &str) -> Result<(), Error> {
+        let ValidatedCluster { name, security, .. } = self.cluster;
+        let of_users = security.certificate_secrets.iter();
+        let of_users = of_users.map(|(user, secret)| (Identity::User(user.clone()), secret.clone()));
+        let of_issuers = security.issuers().iter();
+        let of_issuers =
+            of_issuers.map(|issuer| (Identity::Issuer(issuer.name.clone()), name.issuer_job(&issuer.name)));
+        for (identity, secret) in of_users.chain(of_issuers) {
+            let before = match self.observed.secrets.found.get(&secret) {
                 Some(secret) if !secret.is_own => continue,
                 secret => secret.map(|secret| secret.data.clone()).unwrap_or_default(),
             };
-            let (mut data, identity) = (before.clone(), Identity::User(user.clone()));
-            let is_good = |certificate: &String| {
-                !is_due(certificate, authority, self.now) && Identity::in_pem(certificate).as_ref() == Some(&identity)
-            };
-            if !data.get(CLIENTS[0]).is_some_and(is_good) {
-                put(&mut data, CLIENTS, authority.issue(&identity, self.now)?);
-            }
+            let mut data = before.clone();
+            renew_certificate(&mut data, &identity, authority, self.now)?;
             data.insert(CA.to_owned(), trusted.to_owned());
             if data != before {
-                self.add(name, "kubernetes.io/tls", data);
+                self.add(&secret, TLS_TYPE, data);
             }
         }
         Ok(())
@@ -245,6 +240,26 @@ impl Builder<'_> {
         }
         owners
     }
+}
+
+/// Puts a new certificate into the data of a Secret, unless the present one is still good.
+pub fn renew_certificate(
+    data: &mut Data,
+    identity: &Identity,
+    authority: &Authority,
+    now: SystemTime,
+) -> Result<(), Error> {
+    let is_good = |certificate: &String| {
+        !is_due(certificate, authority, now) && Identity::in_pem(certificate).as_ref() == Some(identity)
+    };
+    if !data.get(CLIENTS[0]).is_some_and(is_good) {
+        put(data, CLIENTS, authority.issue(identity, now)?);
+    }
+    Ok(())
+}
+
+pub fn new_password() -> String {
+    Alphanumeric.sample_string(&mut rand::rng(), PASSWORD_LENGTH)
 }
 
 fn trust(authority: &Authority, data: &mut Data) {

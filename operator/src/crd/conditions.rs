@@ -29,11 +29,12 @@ pub enum ConditionType {
     Archiving,
     Writable,
     SurvivesZoneLoss,
+    TokensAccepted,
 }
 
 impl ConditionType {
     /// All of them, in the order they are shown in.
-    pub const ALL: [ConditionType; 24] = [
+    pub const ALL: [ConditionType; 25] = [
         ConditionType::Ready,
         ConditionType::Available,
         ConditionType::Progressing,
@@ -58,6 +59,7 @@ impl ConditionType {
         ConditionType::Archiving,
         ConditionType::Writable,
         ConditionType::SurvivesZoneLoss,
+        ConditionType::TokensAccepted,
     ];
 
     pub fn as_str(self) -> &'static str {
@@ -86,6 +88,7 @@ impl ConditionType {
             ConditionType::Archiving => "Archiving",
             ConditionType::Writable => "Writable",
             ConditionType::SurvivesZoneLoss => "SurvivesZoneLoss",
+            ConditionType::TokensAccepted => "TokensAccepted",
         }
     }
 }

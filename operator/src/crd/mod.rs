@@ -7,6 +7,7 @@ mod backup;
 mod changes;
 mod conditions;
 mod config;
+mod database;
 mod neo4j;
 mod network;
 mod read_replicas;
@@ -15,6 +16,7 @@ mod spec;
 mod status;
 mod store;
 mod templates;
+mod user;
 
 pub use backup::{
     Drill, Keep, KotobaBackup, KotobaBackupSchedule, KotobaBackupScheduleSpec, KotobaBackupScheduleStatus,
@@ -23,12 +25,15 @@ pub use backup::{
 pub use changes::{Changes, Follow, Promotion};
 pub use conditions::{ConditionStatus, ConditionType, condition_of, set_conditions, truth_of};
 pub use config::{Config, ImportVolume, ImportVolumeKind, LogFormat, Number};
+pub use database::{DeletionPolicy, KotobaDatabase, KotobaDatabaseStatus};
 pub use neo4j::{MigrationState, Neo4jSource};
 pub use network::{
     Expose, ExposeType, IpFamilyPolicy, NetworkPolicyOptions, NodePorts, ServiceOptions, limits_sources,
 };
 pub use read_replicas::{ReadReplicaStorage, ReadReplicas};
-pub use security::{Access, ClientTlsMode, ClientsTls, MemberTls, PasswordChange, Role, SecuritySummary, Tls, User};
+pub use security::{
+    Access, ClientTlsMode, ClientsTls, MemberTls, PasswordChange, Role, SecuritySummary, Tls, TokenIssuer, User,
+};
 pub use spec::{
     Finalize, KotobaCluster, KotobaClusterSpec, PullPolicy, Reclaim, ReclaimPolicy, Replacement, ReplacementMode,
     Resources, Storage, Topology, Update, WhenUnsatisfiable,
@@ -42,3 +47,4 @@ pub use store::{
     BackupReport, BackupSummary, BootstrapOptions, JobOptions, Recovery, RecoveryState, RecoveryStatus, Store,
 };
 pub use templates::{ClaimTemplate, DisruptionBudgetOptions, Metadata, ServiceAccountOptions};
+pub use user::{GrantedRole, KotobaUser, KotobaUserStatus};

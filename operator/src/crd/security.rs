@@ -45,6 +45,7 @@ pub enum ClientTlsMode {
 }
 
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Access {
     /// The role of clients that do not log in: None, Reader, Writer, Backup or Admin. Admin opens the cluster to
     /// everyone. Default None.
@@ -57,6 +58,61 @@ pub struct Access {
     #[schemars(length(max = 64))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
     pub users: Vec<User>,
+
+    /// If true, pods can log in with the tokens of their service accounts. A KotobaUser gives a service account its rights.
+    /// The audience of the tokens is kotoba.dev/NAMESPACE/NAME of this cluster. Default false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub service_accounts: bool,
+
+    /// The OpenID Connect providers whose tokens are accepted as logins. For each, a pod fetches the public keys.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 8))]
+    #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
+    pub issuers: Vec<TokenIssuer>,
+}
+
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[x_kube(validation = Rule::new("self.name != 'kubernetes'")
+    .message("the issuer kubernetes is reserved for access.serviceAccounts: choose another name"))]
+pub struct TokenIssuer {
+    /// A name of at most 15 characters. The users of the issuer are called NAME:SUBJECT.
+    #[schemars(length(max = 15), regex(pattern = "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"))]
+    pub name: String,
+
+    /// The value of the claim `iss` in the tokens. The keys are found by OpenID Connect discovery at this URL.
+    #[schemars(length(max = 512), regex(pattern = "^https://"))]
+    pub url: String,
+
+    /// The value that the claim `aud` of a token must contain.
+    #[schemars(length(min = 1, max = 512))]
+    pub audience: String,
+
+    /// The claim that lists the groups of a token. Dots lead into nested claims. Default groups.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 512))]
+    pub groups_claim: Option<String>,
+
+    /// The roles that the members of groups get.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 100))]
+    pub mappings: Vec<GroupMapping>,
+
+    /// Name of a ConfigMap whose key ca.crt holds the CA of the issuer's server. By default, the public CAs are trusted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 253))]
+    pub ca_config_map: Option<String>,
+}
+
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
+pub struct GroupMapping {
+    /// The name of a group in the tokens.
+    #[schemars(length(min = 1, max = 512))]
+    pub group: String,
+
+    /// The name of a role as SHOW ROLES lists it, such as reader, editor, architect or admin.
+    #[schemars(length(min = 1, max = 63))]
+    pub role: String,
 }
 
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]

@@ -54,7 +54,7 @@ where
     api.get_opt(name).await.map_err(|source| get_error::<K>(name, source))
 }
 
-pub(super) async fn list<K>(client: &Client, name: &ClusterName) -> Result<Vec<K>, Error>
+pub async fn list<K>(client: &Client, name: &ClusterName) -> Result<Vec<K>, Error>
 where
     K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned,
 {

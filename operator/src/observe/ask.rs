@@ -7,7 +7,7 @@ use kotoba_proto::v1;
 
 use super::{
     Catalogue, Database, HostState, Identity, Member, Membership, Observed, Pod, Policy, Process, ReadReplica,
-    Rebalance, Region, RemovedMember, StoredUser,
+    Rebalance, Region, RemovedMember, StoredUser, has_issuer_condition,
 };
 use crate::admin::{Admin, Target};
 use crate::crd::{ClientTlsMode, Health, MemberState, RecoveryState, RecoveryStatus, Role, UpgradeSummary};
@@ -32,7 +32,22 @@ pub async fn ask_database(admin: &Admin, cluster: &ValidatedCluster, mut observe
     if cluster.security.access.is_some() {
         observed.users = ask_users(admin, name, &observed).await;
     }
+    if has_issuer_condition(&observed.recorded) {
+        observed.issuers.listed = ask_issuers(admin, name, &observed).await;
+    }
     observed
+}
+
+async fn ask_issuers(
+    admin: &Admin,
+    name: &ClusterName,
+    observed: &Observed,
+) -> Option<Result<Vec<v1::ListedIssuer>, String>> {
+    let member = target(name, observed, observed.database.catalogue()?.answered_by).ok()?;
+    match admin.list_issuers(&member).await {
+        Ok(answer) => Some(Ok(answer.issuers)),
+        Err(error) => error.lasting_cause().map(|cause| Err(cause.to_owned())),
+    }
 }
 
 /// A pod that is ready is a member, and one on a lost Kubernetes node would only delay the pass. Neither is asked.

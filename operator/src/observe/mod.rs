@@ -4,6 +4,7 @@
 
 mod api;
 mod ask;
+mod issuers;
 mod jobs;
 mod migration;
 mod objects;
@@ -23,14 +24,15 @@ use crate::crd::{
     ClientTlsMode, ExposeType, Health, KotobaClusterStatus, MemberState, RecoveryStatus, Role, UpgradeSummary,
 };
 use crate::recipe::{Compute, Recipe};
-pub use api::{Error, get};
+pub use api::{Error, get, list};
 pub use ask::{ask_database, target};
+pub use issuers::{Issuers, KubernetesIssuer, has_issuer_condition};
 pub use jobs::{Backups, Run, SeenJob, read_jobs};
 pub use migration::MigrationObjects;
 pub use owners::{is_orphan_of, owns_claims, takes_along};
 pub use read::{read_kubernetes, serving_recipe};
 pub use read_replicas::{ReadReplicaObjects, ReadSet};
-pub use secrets::{Origin, Secrets, SeenSecret, password_digest};
+pub use secrets::{Origin, Secrets, SeenSecret, password_digest, read_secret, read_secrets};
 
 /// What is there now.
 #[derive(Clone, Debug, Default)]
@@ -49,6 +51,7 @@ pub struct Observed {
     pub secrets: Secrets,
     /// By name. Only asked for where the spec has users, and members require TLS.
     pub users: Option<BTreeMap<String, StoredUser>>,
+    pub issuers: Issuers,
     pub backups: Backups,
     pub read_replicas: ReadReplicaObjects,
     /// Only looked for until a recovery is done.

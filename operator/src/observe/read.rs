@@ -11,12 +11,14 @@ use kube::api::Api;
 use kube::{Client, ResourceExt};
 
 use super::api::{Error, get, get_error, list};
+use super::issuers::{Issuers, has_issuer_condition, read_kubernetes_issuer};
 use super::jobs::{read_backups, read_jobs};
 use super::objects;
 use super::owners::{owns_claims, takes_along};
 use super::pod::{of_pod, recipe};
 use super::refused::refused_pods;
 use super::{Claim, Host, HostState, MoveCause, NotedDisk, Observed, Slot, StatefulSet};
+use crate::build::job::ISSUER;
 use crate::crd::{ConditionType, KotobaClusterStatus, RecoveryState, Topology};
 use crate::names::{
     ClusterName, DATA_VOLUME, DISK_ANNOTATION, MEMBER_ANNOTATION, MOVE_ANNOTATION, PROTECTION_ANNOTATION,
@@ -66,7 +68,7 @@ pub async fn read_kubernetes(
     let mut conditions = recorded.conditions.iter();
     let may_follow =
         cluster.follow.is_some() || conditions.any(|condition| condition.type_ == ConditionType::Following.as_str());
-    let jobs = match is_recovering || may_follow {
+    let jobs = match is_recovering || may_follow || has_issuer_condition(&recorded) {
         true => Box::pin(read_jobs(client, &name.namespace, &cluster.uid)).await?,
         false => Vec::new(),
     };
@@ -75,6 +77,11 @@ pub async fn read_kubernetes(
     Ok(Observed {
         secrets: Box::pin(super::secrets::read(client, cluster)).await?,
         backups: Box::pin(read_backups(client, name)).await,
+        issuers: Issuers {
+            listed: None,
+            kubernetes: Box::pin(read_kubernetes_issuer(client, cluster)).await,
+            jobs: jobs.iter().filter(|job| job.task == ISSUER).cloned().collect(),
+        },
         restore_job,
         migration: Box::pin(super::migration::read(client, cluster, recorded.migration)).await?,
         follow_job: job(name.follow_job()),

@@ -8,7 +8,7 @@ use futures::{StreamExt, TryStreamExt};
 use k8s_openapi::api::core::v1::{ConfigMap, Secret};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kotoba_tls::files::{CA, CLIENTS, MEMBER};
-use kotoba_tls::{Authority, Files, Identity, Pair};
+use kotoba_tls::{Authority, Files, Identity, Pair, certificates_in};
 use kube::{Client, ResourceExt};
 
 use super::api::{Error, get};
@@ -84,6 +84,13 @@ impl Secrets {
         self.found.get(name).filter(|secret| secret.is_own)
     }
 
+    /// Returns the CAs that clients should trust, given those that the members trust.
+    pub fn trusted_by_clients(&self, cluster: &ValidatedCluster, of_members: &str) -> String {
+        let own = cluster.security.clients.secret_name.as_ref();
+        let own = own.and_then(|name| Some(self.found.get(name)?.data.get(CA)?.as_str()));
+        own.into_iter().chain([of_members]).flat_map(certificates_in).collect()
+    }
+
     fn load_authority(&self, name: &ClusterName) -> Option<Authority> {
         Authority::from_pair(&self.own(&name.authority_secret())?.pair(AUTHORITY_KEYS)?).ok()
     }
@@ -116,17 +123,21 @@ impl Secrets {
 
 pub(super) async fn read(client: &Client, cluster: &ValidatedCluster) -> Result<Secrets, Error> {
     let name = &cluster.name;
-    let is_own = |labels: &BTreeMap<String, String>| labels.get(CLUSTER_LABEL) == Some(&name.name);
-    let one = |secret: String| async move {
-        let found = get::<Secret>(client, &name.namespace, &secret).await?;
-        Ok::<_, Error>(found.map(|found| (secret, seen(is_own(found.labels()), found))))
-    };
-    let all = futures::stream::iter(cluster.security.secrets(name)).map(one);
     let map = get::<ConfigMap>(client, &name.namespace, &name.ca_map()).await?;
-    let mut secrets = Secrets {
-        ca_map_is_taken: map.is_some_and(|map| !is_own(map.labels())),
-        ..Secrets::default()
+    Ok(Secrets {
+        ca_map_is_taken: map.is_some_and(|map| map.labels().get(CLUSTER_LABEL) != Some(&name.name)),
+        ..read_secrets(client, name, cluster.security.secrets(name)).await?
+    })
+}
+
+/// Reads some Secrets of a cluster, and loads the certificates among them.
+pub async fn read_secrets(client: &Client, name: &ClusterName, names: Vec<String>) -> Result<Secrets, Error> {
+    let one = |secret: String| async move {
+        let found = read_secret(client, &name.namespace, &secret, (CLUSTER_LABEL, &name.name)).await?;
+        Ok::<_, Error>(found.map(|found| (secret, found)))
     };
+    let all = futures::stream::iter(names).map(one);
+    let mut secrets = Secrets::default();
     match all.buffered(READ_AT_ONCE).try_collect::<Vec<_>>().await {
         Ok(found) => secrets.found = found.into_iter().flatten().collect(),
         Err(error) => secrets.unreadable = Some(error.refusal().ok_or(error)?),
@@ -135,6 +146,17 @@ pub(super) async fn read(client: &Client, cluster: &ValidatedCluster) -> Result<
     secrets.files = secrets.load_files(name);
     secrets.client = secrets.client_of_operator(name);
     Ok(secrets)
+}
+
+/// The Secret counts as the caller's own if it has this label.
+pub async fn read_secret(
+    client: &Client,
+    namespace: &str,
+    name: &str,
+    (label, value): (&str, &str),
+) -> Result<Option<SeenSecret>, Error> {
+    let found = get::<Secret>(client, namespace, name).await?;
+    Ok(found.map(|found| seen(found.labels().get(label).is_some_and(|own| own == value), found)))
 }
 
 fn seen(is_own: bool, secret: Secret) -> SeenSecret {

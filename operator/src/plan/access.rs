@@ -3,16 +3,16 @@
 use k8s_openapi::jiff::SignedDuration;
 
 use crate::crd::{ClientTlsMode, Role, User};
-use crate::names::PASSWORD_KEY;
+use crate::names::{PASSWORD_KEY, SOURCE_OF_RESOURCES};
 use crate::observe::{Observed, Origin, Policy};
 use crate::validate::ValidatedCluster;
 
 /// As the database has it.
 const PASSWORD_LENGTH: std::ops::RangeInclusive<usize> = 8..=256;
 /// Controllers such as External Secrets create a Secret a moment after the resource, and cannot replace one that exists.
-const SECRET_AWAITED_FOR: SignedDuration = SignedDuration::from_secs(10);
+pub const SECRET_AWAITED_FOR: SignedDuration = SignedDuration::from_secs(10);
 /// The source of a user ends with this if the operator generated the password.
-const GENERATED: &str = "/generated";
+pub const GENERATED: &str = "/generated";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AccessPlan {
@@ -75,11 +75,12 @@ pub(super) fn plan(cluster: &ValidatedCluster, observed: &Observed) -> AccessPla
         }
     }
     let is_in_spec = |name: &str| security.users().iter().any(|user| user.name == name);
+    let is_of_a_spec = |source: &str| !source.is_empty() && !source.starts_with(SOURCE_OF_RESOURCES);
     let dropped = observed
         .users
         .iter()
         .flatten()
-        .filter(|(name, user)| !user.source.is_empty() && !is_in_spec(name));
+        .filter(|(name, user)| is_of_a_spec(&user.source) && !is_in_spec(name));
     plan.changes
         .extend(dropped.map(|(name, _)| AccessChange::RemoveUser(name.clone())));
     let anonymous = security.anonymous();
@@ -114,7 +115,7 @@ impl AccessPlan {
                     if secret
                         .data
                         .get(PASSWORD_KEY)
-                        .is_some_and(|password| is_usable(password)) =>
+                        .is_some_and(|password| is_usable_password(password)) =>
                 {
                     let mark = if secret.origin == Origin::Operator {
                         GENERATED
@@ -129,7 +130,7 @@ impl AccessPlan {
                     return false;
                 }
                 (secret, _) => {
-                    self.problems.push(problem(&user.name, name, secret.is_some()));
+                    self.problems.push(password_problem(&user.name, name, secret.is_some()));
                     let Some(stored) = stored else { return false };
                     (Password::Stays, stored.source.clone())
                 }
@@ -172,12 +173,12 @@ impl AccessPlan {
     }
 }
 
-fn is_usable(password: &str) -> bool {
+pub fn is_usable_password(password: &str) -> bool {
     PASSWORD_LENGTH.contains(&password.trim_end_matches(['\r', '\n']).chars().count())
 }
 
 /// A Secret that the user brought is not generated when it is deleted, because its owner may bring it back.
-fn problem(user: &str, secret: &str, exists: bool) -> String {
+pub fn password_problem(user: &str, secret: &str, exists: bool) -> String {
     let (least, most) = PASSWORD_LENGTH.into_inner();
     match exists {
         true => format!("the Secret {secret} of {user} needs the key {PASSWORD_KEY} with {least} to {most} characters"),

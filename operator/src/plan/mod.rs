@@ -12,6 +12,7 @@ mod departure;
 mod drift;
 mod founding;
 mod growth;
+mod issuers;
 mod marks;
 mod migration;
 mod moves;
@@ -30,12 +31,16 @@ mod wait;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-pub use access::{AccessChange, AccessPlan, NewPassword, Password};
+pub use access::{
+    AccessChange, AccessPlan, GENERATED, NewPassword, Password, SECRET_AWAITED_FOR, is_usable_password,
+    password_problem,
+};
 pub use address::SECURE_SCHEME;
 pub use budget::Budget;
 pub use certificates::{CertificateStep, hosts, is_due, users_certificate};
 pub use changes::{ChangePlan, FollowJob};
 pub use drift::{Drift, drift};
+pub use issuers::{IssuerPlan, listed_issuer};
 pub use migration::{MigrationStep, is_migrating, migration_state};
 pub use occupant::{Occupant, occupant};
 pub use places::{Places, seen_in};
@@ -88,6 +93,7 @@ pub struct Plan {
     pub certificates: CertificateStep,
     pub member_tls: MemberTls,
     pub access: AccessPlan,
+    pub issuers: IssuerPlan,
     pub read_replicas: ReadReplicaPlan,
     pub changes: ChangePlan,
     /// The scheme of the addresses that drivers are given.
@@ -329,11 +335,16 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
     let read_replicas = read_replicas::plan(cluster, observed, hold_objects, is_closed);
     let is_waiting = read_replicas.applies_objects && !cluster.suspend && read_replicas::is_waiting(cluster, observed);
     let changes = changes::plan(cluster, observed, hold_objects, is_closed);
-    let for_the_rest =
-        match is_waiting || !read_replicas.changes.is_empty() || changes.is_waiting || budget::is_closed(observed) {
-            true => RECHECK_WHILE_MOVING,
-            false => RECHECK_AT_REST,
-        };
+    let issuers = issuers::plan(cluster, observed, hold_objects || is_closed);
+    let for_the_rest = match is_waiting
+        || !read_replicas.changes.is_empty()
+        || changes.is_waiting
+        || issuers.is_waiting
+        || budget::is_closed(observed)
+    {
+        true => RECHECK_WHILE_MOVING,
+        false => RECHECK_AT_REST,
+    };
     Plan {
         slots,
         read_replicas,
@@ -341,6 +352,7 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         member_tls: certificates::member_tls(observed, &certificates),
         certificates,
         access,
+        issuers,
         bolt_scheme: address::bolt_scheme(cluster, observed),
         budget: budget::of(cluster, observed, slots, next.step.as_ref()),
         uncounted_slots: moves::uncounted_slots(cluster, moving, slots),

@@ -49,6 +49,7 @@ pub(super) fn all(view: &View<'_>) -> Vec<Condition> {
             ConditionType::ReadReplicasReady => read_replicas::ready(view)?,
             ConditionType::ChangesRecorded => changes::recorded(view)?,
             ConditionType::Following => changes::following(view)?,
+            ConditionType::TokensAccepted => super::issuers::tokens_accepted(view)?,
             ConditionType::Archiving => return None,
             ConditionType::Writable => super::writable::of(view),
             ConditionType::SurvivesZoneLoss => super::placement::survives_zone_loss(view)?,

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use kube::ResourceExt;
 
 use super::Invalid;
-use crate::crd::{Access, ClientTlsMode, ClientsTls, KotobaCluster, Role, User};
+use crate::crd::{Access, ClientTlsMode, ClientsTls, KotobaCluster, Role, TokenIssuer, User};
 use crate::names::{ADMIN, ClusterName, ROTATE_ANNOTATION};
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -70,11 +70,28 @@ impl Security {
     pub fn secrets(&self, name: &ClusterName) -> Vec<String> {
         let passwords = self.users().iter().flat_map(|user| &user.password_secret);
         let of_users = passwords.chain(self.certificate_secrets.values());
-        let named = of_users.chain(&self.clients.secret_name).cloned();
-        [name.authority_secret(), name.certificates_secret()]
-            .into_iter()
-            .chain(named)
-            .collect()
+        let of_issuers = self.issuers().iter().map(|issuer| name.issuer_job(&issuer.name));
+        let mut secrets = self.certificate_sources(name);
+        secrets.extend(of_users.cloned().chain(of_issuers));
+        secrets
+    }
+
+    /// Returns the Secrets that hold the CA and the certificates of the members.
+    pub fn certificate_sources(&self, name: &ClusterName) -> Vec<String> {
+        let own = [name.authority_secret(), name.certificates_secret()];
+        own.into_iter().chain(self.clients.secret_name.clone()).collect()
+    }
+
+    pub fn issuers(&self) -> &[TokenIssuer] {
+        self.access.as_ref().map_or(&[], |access| &access.issuers)
+    }
+
+    pub fn accepts_service_accounts(&self) -> bool {
+        self.access.as_ref().is_some_and(|access| access.service_accounts)
+    }
+
+    pub fn accepts_tokens(&self) -> bool {
+        self.accepts_service_accounts() || !self.issuers().is_empty()
     }
 
     pub fn users(&self) -> &[User] {

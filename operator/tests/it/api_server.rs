@@ -49,6 +49,10 @@ pub struct Kubernetes {
     pub is_ending: bool,
     /// The objects that it was asked about and did not make.
     pub dry_runs: Vec<Value>,
+    /// The keys of the service accounts. Without them, the API server publishes no issuer.
+    pub signing_keys: Option<&'static str>,
+    /// The CRD of this kind (plural) is missing.
+    pub undefined: Option<&'static str>,
 }
 
 /// A request's path, taken apart.
@@ -98,6 +102,9 @@ impl ApiServer {
         if head.uri.path() == "/api/v1" {
             return response(StatusCode::OK, &self.discovery());
         }
+        if !head.uri.path().starts_with("/api") {
+            return self.of_issuer(head.uri.path());
+        }
         let path = path(head.uri.path());
         let query = head.uri.query().unwrap_or_default();
         let (code, answer) = if self.tripwire.dead() {
@@ -129,7 +136,19 @@ impl ApiServer {
         json!({ "kind": "APIResourceList", "groupVersion": "v1", "resources": resources })
     }
 
+    fn of_issuer(&self, path: &str) -> Response<Body> {
+        let (code, answer) = match (self.kubernetes.lock().unwrap().signing_keys, path) {
+            (Some(keys), "/openid/v1/jwks") => (StatusCode::OK, json!({ "keys": [keys] })),
+            (Some(_), "/.well-known/openid-configuration") => (StatusCode::OK, json!({ "issuer": "https://k8s.test" })),
+            _ => failure(StatusCode::NOT_FOUND, "NotFound", "there is no such path"),
+        };
+        response(code, &answer)
+    }
+
     fn read(&self, path: &Path, query: &str) -> (StatusCode, Value) {
+        if self.kubernetes.lock().unwrap().undefined == Some(&path.key.0) {
+            return failure(StatusCode::NOT_FOUND, "NotFound", "there is no such resource");
+        }
         let store = self.store();
         if path.key.2.is_empty() {
             return (

@@ -37,6 +37,7 @@ mod recipes;
 mod recovery;
 mod refusals;
 mod released;
+mod resources;
 mod rights;
 mod scene;
 mod security;

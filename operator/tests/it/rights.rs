@@ -107,10 +107,12 @@ fn known(verb: &str) -> &'static str {
 }
 
 /// What the controller in run.rs watches; there are no watches in memory.
-const WATCHED: [&str; 12] = [
+const WATCHED: [&str; 14] = [
     "kotobaclusters.kotoba.dev",
     "kotobabackups.kotoba.dev",
     "kotobabackupschedules.kotoba.dev",
+    "kotobadatabases.kotoba.dev",
+    "kotobausers.kotoba.dev",
     "jobs.batch",
     "statefulsets.apps",
     "services",
@@ -171,6 +173,7 @@ async fn nothing_is_granted_that_is_not_used() {
     used.extend(calls_of_the_lease().await);
     used.extend(crate::backups::calls_of_backups().await);
     used.extend(crate::migration::while_copying().await.api.calls());
+    used.extend(crate::resources::calls_of_resources().await);
     used.extend(unseen());
     let superfluous: Vec<_> = GRANTED.difference(&used).collect();
     assert!(superfluous.is_empty(), "{superfluous:?}");

@@ -189,6 +189,7 @@ pub(super) fn on_condition(type_: ConditionType) -> OnCondition {
         ConditionType::Following => ("following its source", ConditionStatus::True, ""),
         ConditionType::Writable => ("taking writes", ConditionStatus::True, ""),
         ConditionType::SurvivesZoneLoss => ("able to lose a zone", ConditionStatus::True, ""),
+        ConditionType::TokensAccepted => ("accepting tokens as logins", ConditionStatus::True, ""),
         ConditionType::Archiving => ("archiving its changes", ConditionStatus::True, ""),
     };
     OnCondition { question, good, to_do }

@@ -2,6 +2,7 @@
 //!
 //! Where the cluster reports a stall, the step does what the message advises and expects that to help.
 
+mod application;
 pub mod backups;
 pub mod copies;
 pub mod daily_work;
@@ -15,6 +16,7 @@ pub mod migration;
 pub mod older_operator;
 pub mod regions;
 pub mod resource;
+pub mod tenants;
 
 use std::time::Duration;
 

@@ -33,6 +33,9 @@ pub enum IssuerCommand {
         /// Fetch the keys once, and end
         #[arg(long)]
         once: bool,
+        /// End at the first failure, instead of trying again a minute later
+        #[arg(long, conflicts_with = "once")]
+        exit_on_failure: bool,
         /// Trust this CA for the issuer instead of the public ones
         #[arg(long, value_name = "FILE")]
         issuer_ca: Option<PathBuf>,
@@ -95,10 +98,15 @@ pub(super) async fn run(
             }
             issuer
         }
-        IssuerCommand::Sync { name, once, issuer_ca } => {
+        IssuerCommand::Sync {
+            name,
+            once,
+            exit_on_failure,
+            issuer_ca,
+        } => {
             let discovery = Discovery::new(issuer_ca.as_deref())?;
             if !once {
-                return keep_in_sync(&calls, &discovery, &name).await;
+                return keep_in_sync(&calls, &discovery, &name, exit_on_failure).await;
             }
             sync(&calls, &discovery, &name).await?;
             find(&calls, &name).await?
@@ -132,6 +140,7 @@ impl SetArgs {
                 .into_iter()
                 .map(|(subject, user)| SubjectUser { subject, user })
                 .collect(),
+            note: String::new(),
         };
         Ok(SetIssuerRequest {
             issuer: Some(issuer),
@@ -154,13 +163,19 @@ async fn sync(calls: &IssuerCalls, discovery: &Discovery, name: &str) -> Result<
     Ok(calls.set_keys(SetIssuerKeysRequest { name, url, keys }).await?)
 }
 
-/// Ends only if the issuer is removed. After any other failure, the cluster keeps the keys that it has.
-async fn keep_in_sync(calls: &IssuerCalls, discovery: &Discovery, name: &str) -> Result<(), CliError> {
+/// Ends if the issuer is removed. After any other failure, the cluster keeps the keys that it has.
+async fn keep_in_sync(
+    calls: &IssuerCalls,
+    discovery: &Discovery,
+    name: &str,
+    exit_on_failure: bool,
+) -> Result<(), CliError> {
     let mut said = String::new();
     loop {
         let state = match sync(calls, discovery, name).await {
             Ok(()) => "the keys are up to date, and are fetched again every minute".to_owned(),
             Err(removed @ CliError::NotFound { .. }) => return Err(removed),
+            Err(error) if exit_on_failure => return Err(error),
             Err(error) => format!("the old keys stay: {error}"),
         };
         if state != said {

@@ -167,14 +167,20 @@ impl Gateway {
         if existing == Existing::Replace {
             self.drop_database(name, true).await?;
         }
+        match self.create_noted_database(name, "").await? {
+            false if existing == Existing::Refuse => Err(exists(name)),
+            is_new => Ok(is_new),
+        }
+    }
+
+    /// The result is false if the database existed. It then keeps its own note.
+    pub async fn create_noted_database(&self, name: &str, note: &str) -> Result<bool, Failure> {
         let row = Database {
             name: name.to_owned(),
+            note: note.to_owned(),
             ..Database::default()
         };
         let (number, is_new) = self.add_database(row).await?;
-        if !is_new && existing == Existing::Refuse {
-            return Err(exists(name));
-        }
         if number != DatabaseId::DEFAULT.0 {
             self.wait_until_recorded(number).await?;
         }
@@ -222,15 +228,25 @@ impl Gateway {
         let catalogue = self.refresh_catalogue().await?;
         let number = catalogue.databases.named(name).map(|(number, _)| number);
         match number {
-            Some(number) => {
-                let dropped = self.change_databases(DatabaseCommand::Drop { number }).await?;
-                dropped.map_err(|reason| Failure::new(code::ACCESS_MODE, reason))?;
-            }
+            Some(number) => self.drop_numbered_database(number).await?,
             None if if_exists => {}
             None => return Err(not_found(name)),
         }
         self.wait_until_free(name).await?;
         Ok(number.is_some())
+    }
+
+    /// Names the database by its number, so that a later database with the same name is safe.
+    pub async fn drop_numbered_database(&self, number: u32) -> Result<(), Failure> {
+        self.check_level_of_databases()?;
+        let dropped = self.change_databases(DatabaseCommand::Drop { number }).await?;
+        dropped.map_err(|reason| Failure::new(code::ACCESS_MODE, reason))
+    }
+
+    pub async fn note_database(&self, number: u32, note: String) -> Result<(), Failure> {
+        self.check_level_of_databases()?;
+        let noted = self.change_databases(DatabaseCommand::SetNote { number, note }).await?;
+        noted.map_err(|reason| Failure::new(code::OUTDATED, reason))
     }
 
     async fn wait_until_recorded(&self, number: u32) -> Result<(), Failure> {

@@ -206,6 +206,7 @@ pub fn describe(change: &RoleChange) -> String {
         RoleChange::SetHome { home, .. } => format!("the home database is {}", home.as_deref().unwrap_or("removed")),
         RoleChange::SetSuspended { is_suspended: true, .. } => "the user is suspended".to_owned(),
         RoleChange::SetSuspended { .. } => "the user is active".to_owned(),
+        RoleChange::SetNote { user, note } => format!("user {user} has the note {note:?}"),
         RoleChange::ResetProfile { .. } => "the granted roles are removed".to_owned(),
         RoleChange::Import(saved) => format!("{} roles are added unless they exist", saved.roles.len()),
     }

@@ -105,6 +105,14 @@ pub fn check_user_name(name: &str) -> Result<(), String> {
     }
 }
 
+/// A note is kept for the program that manages a database, a user or an issuer.
+pub fn check_note(note: &str) -> Result<(), String> {
+    if note.len() > MAX_SOURCE_BYTES {
+        return Err(format!("a note has at most {MAX_SOURCE_BYTES} bytes"));
+    }
+    Ok(())
+}
+
 impl Access {
     pub(super) fn change(&mut self, change: &AccessChange) -> Result<Answer, Refusal> {
         self.apply(change)?;

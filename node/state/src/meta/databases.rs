@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use super::access::check_note;
 use super::apply::Refusal;
 use super::catalogue::Catalogue;
 use super::cluster_schema::ClusterSchema;
@@ -47,6 +48,8 @@ pub struct Database {
     pub first_sequence: u64,
     /// In a read-only cluster, this is the version of the schema from which on clients may not write.
     pub read_only_since: Option<u64>,
+    /// A note of the program that manages the database. Backups and followers do not copy it.
+    pub note: String,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -101,6 +104,10 @@ pub enum DatabaseCommand {
     /// Gives every schema a new revision, which stops the changes that are under way. This is refused at another revision.
     Confirm {
         revision: u64,
+    },
+    SetNote {
+        number: u32,
+        note: String,
     },
 }
 
@@ -290,6 +297,10 @@ impl Catalogue {
             DatabaseCommand::Confirm { revision } => {
                 databases.check_revision(*revision)?;
                 databases.rows.values_mut().for_each(|row| row.schema.revision += 1);
+            }
+            DatabaseCommand::SetNote { number, note } => {
+                check_note(note)?;
+                databases.rows.get_mut(number).ok_or(CHANGED)?.note.clone_from(note);
             }
         }
         self.databases.counters.revision += 1;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use super::access::{Access, check_user_name};
+use super::access::{Access, check_note, check_user_name};
 use super::apply::Refusal;
 use super::roles::missing_role;
 
@@ -21,6 +21,8 @@ pub struct Issuer {
     /// A token with one of these subjects logs in as that user. Invariant: each of these users exists.
     pub users_of_subjects: BTreeMap<String, String>,
     pub keys: SigningKeys,
+    /// A note of the program that manages the issuer.
+    pub note: String,
 }
 
 /// How the claims of a token are read.
@@ -74,6 +76,12 @@ pub enum IssuerChange {
     Remove {
         name: String,
     },
+    /// Replaces the subjects of this issuer that are bound to the user.
+    Bind {
+        name: String,
+        user: String,
+        subject: Option<String>,
+    },
 }
 
 impl Issuer {
@@ -87,6 +95,7 @@ impl Issuer {
     /// Checks what does not depend on the catalogue.
     pub fn check(&self, name: &str) -> Result<(), String> {
         check_user_name(name).map_err(|reason| reason.replace("a user", "an issuer"))?;
+        check_note(&self.note)?;
         let Claims { url, audience, groups } = &self.claims;
         if !url.starts_with("https://") {
             return Err(
@@ -125,8 +134,21 @@ impl Access {
                 issuer.keys = keys.clone();
             }
             IssuerChange::Remove { name } => drop(self.issuers.remove(name)),
+            IssuerChange::Bind { name, user, subject } => self.bind(name, user, subject.as_ref())?,
         }
         Ok(())
+    }
+
+    fn bind(&mut self, name: &str, user: &str, subject: Option<&String>) -> Result<(), Refusal> {
+        let Some(mut issuer) = self.issuers.get(name).cloned() else {
+            return subject.map_or(Ok(()), |_| Err(format!("the issuer {name} does not exist")));
+        };
+        issuer.users_of_subjects.retain(|_, bound| bound != user);
+        let other = subject.and_then(|subject| issuer.users_of_subjects.insert(subject.clone(), user.to_owned()));
+        match other {
+            Some(other) => Err(format!("the subject is bound to the user {other}")),
+            None => self.set_issuer(name, issuer),
+        }
     }
 
     fn set_issuer(&mut self, name: &str, mut issuer: Issuer) -> Result<(), Refusal> {

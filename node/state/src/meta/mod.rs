@@ -36,7 +36,7 @@ mod scale;
 mod tests;
 pub mod timeline;
 
-pub use access::{Access, AccessChange, ClientTls, MAX_USERS, PasswordHash, Role, User, check_user_name};
+pub use access::{Access, AccessChange, ClientTls, MAX_USERS, PasswordHash, Role, User, check_note, check_user_name};
 pub use addresses::{AnnouncedAddresses, ServiceAddresses};
 pub use apply::{MetaMachine, check_founding};
 pub use catalogue::{

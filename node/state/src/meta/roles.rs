@@ -8,7 +8,7 @@ use std::ops::BitOr;
 
 use serde::{Deserialize, Serialize};
 
-use super::access::{Access, Role};
+use super::access::{Access, Role, check_note};
 use super::apply::Refusal;
 use super::command::{FormatError, decode, encode};
 use super::databases::DEFAULT_DATABASE;
@@ -136,6 +136,8 @@ pub struct Profile {
     pub roles: BTreeSet<String>,
     pub home: Option<String>,
     pub is_suspended: bool,
+    /// A note of the program that manages the user. Unlike the user's source, it outlasts a change of the password.
+    pub note: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -177,6 +179,10 @@ pub enum RoleChange {
     },
     /// Adds the roles of a backup that do not exist, and the profiles of users who have none.
     Import(Roles),
+    SetNote {
+        user: String,
+        note: String,
+    },
 }
 
 impl Role {
@@ -401,6 +407,10 @@ impl Access {
             RoleChange::SetSuspended { user, is_suspended } => self.profile_mut(user)?.is_suspended = *is_suspended,
             RoleChange::ResetProfile { user } => drop(self.roles.profiles.remove(user)),
             RoleChange::Import(saved) => self.import_roles(saved)?,
+            RoleChange::SetNote { user, note } => {
+                check_note(note)?;
+                self.profile_mut(user)?.note.clone_from(note);
+            }
         }
         self.roles.profiles.retain(|_, profile| *profile != Profile::default());
         self.roles.check_size()
@@ -457,10 +467,11 @@ impl Access {
             for role in &profile.roles {
                 self.roles.privileges_of(role).ok_or_else(|| missing_role(role))?;
             }
-            self.roles
-                .profiles
-                .entry(user.clone())
-                .or_insert_with(|| profile.clone());
+            let unmanaged = Profile {
+                note: String::new(),
+                ..profile.clone()
+            };
+            self.roles.profiles.entry(user.clone()).or_insert(unmanaged);
         }
         Ok(())
     }

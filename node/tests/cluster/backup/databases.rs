@@ -1,13 +1,15 @@
 //! Backups, recoveries and followers of a cluster with several databases.
 
+use std::time::Duration;
+
 use kotoba_harness::bolt::Bolt;
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::command::kill;
-use kotoba_harness::wait::run;
+use kotoba_harness::wait::{PATIENCE, becomes, ensure, run, until};
 
 use super::archive::{archived, archiver};
 use super::follower::Pair;
-use super::{command, done, graph, refused};
+use super::{command, done, files, graph, refused};
 use crate::changes::recording;
 use crate::changes::workload::Workload;
 use crate::databases::{assert_holds, client_in, create, fill, query_in, run_in, wait_for_level};
@@ -64,6 +66,44 @@ fn a_backup_holds_all_databases_or_one_and_a_running_cluster_takes_one_with_its_
         ] {
             refused(command(&running, folder, line), &[words]).await;
         }
+    });
+}
+
+#[test]
+fn the_restore_of_a_database_resumes_after_a_failure_and_after_kills() {
+    run(async {
+        let cluster = Cluster::with(Default::default(), 1, 8).await;
+        let folder = tempfile::tempdir().unwrap();
+        let folder = folder.path();
+        let bolt = &mut filled(&cluster).await;
+        run_in(bolt, "shop", &["UNWIND range(1, 500) AS n CREATE ({n: n})-[:NEXT]->()"]);
+        done(command(&cluster, folder, "backup create store")).await;
+        let restore = || command(&cluster, folder, "restore store --database shop --as copy");
+        let mut status = || bolt.query("SHOW DATABASE copy YIELD currentStatus");
+
+        let last = files(&folder.join("store"), ".kb").into_iter().max().unwrap();
+        let whole = std::fs::read(&last).unwrap();
+        std::fs::write(&last, vec![0; whole.len()]).unwrap();
+        refused(restore(), &["damaged"]).await;
+        assert_eq!(status(), "'store copying'");
+        std::fs::write(&last, whole).unwrap();
+
+        // Each attempt gets a little further before it is killed.
+        let mut lifetime = Duration::from_millis(20);
+        while status() == "'store copying'" {
+            assert!(lifetime < PATIENCE);
+            let attempt = restore().spawn().unwrap();
+            becomes(|| false, lifetime).await;
+            kill(attempt);
+            lifetime += lifetime / 4;
+        }
+        until("the database online", || async {
+            let status = Bolt::connect(cluster.bolt(1)).query("SHOW DATABASE copy YIELD currentStatus");
+            ensure(status == "'online'", || status.clone())
+        })
+        .await;
+        let saved = graph(&client_in(&cluster, "shop"), None).await;
+        assert!(graph(&client_in(&cluster, "copy"), None).await == saved);
     });
 }
 

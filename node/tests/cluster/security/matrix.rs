@@ -19,7 +19,7 @@ const STATUS: &str = "GetStatus CheckHealth SubscribeEvents GetClusterConfig Who
 const READ: &str = "ExecuteQuery GetHistory FindSnapshot HoldExport GetDatabase";
 const WRITE: &str = "ExecuteOperation";
 const BACKUP: &str = "BackupService ReplayService ReadChanges NoteArchived BeginReplay";
-const ADMIN: &str = "AdminService AccessService IssuerService JoinCluster LeaveCluster SetChanges SetReadOnly Promote \
+const ADMIN: &str = "AdminService AccessService IssuerService ResourceService JoinCluster LeaveCluster SetChanges SetReadOnly Promote \
     BeginDatabaseRestore RestoreRecords FinishDatabaseRestore";
 const MEMBER: &str = "RaftService PeerService";
 
@@ -151,6 +151,7 @@ fn each_client_may_call_what_its_role_allows_and_nothing_else() {
         for (identity, allowed) in [
             (Identity::User("removed".to_owned()), &[][..]),
             (Identity::Backup, &[STATUS, READ, BACKUP]),
+            (Identity::Issuer("corp".to_owned()), &["ListIssuers SetIssuerKeys"]),
             (Identity::Operator, &[STATUS, ADMIN]),
             (Identity::Member, &[STATUS, READ, WRITE, BACKUP, ADMIN, MEMBER]),
         ] {

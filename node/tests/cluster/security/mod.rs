@@ -3,6 +3,7 @@
 mod command;
 mod matrix;
 mod protocols;
+mod resources;
 mod restore;
 mod roles;
 mod tls;

@@ -9,14 +9,16 @@ use kotoba_harness::bolt::{Bolt, COMMIT, HELLO, LOGON, last_word, map};
 use kotoba_harness::command::{ended, kotoba};
 use kotoba_harness::request::send;
 use kotoba_harness::wait::{ensure, run, until};
-use kotoba_tls::{Clock, Files, Protocol, Server};
+use kotoba_proto::cluster::IssuerCalls;
+use kotoba_proto::v1::SetIssuerKeysRequest;
+use kotoba_tls::{Clock, Files, Identity, Protocol, Server};
 use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair};
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 
 use super::protocols::bolt;
-use super::{Secured, password};
+use super::{Secured, cert, password};
 use crate::databases::{query_in, run_in, wait_for_level};
 
 const URL: &str = "https://login.example";
@@ -403,6 +405,32 @@ fn sync_takes_keys_only_from_the_verified_issuer_and_a_failure_keeps_the_old_one
         assert_eq!(
             secured.bearer_of(&signer.token(json!({ "iss": url }))).await,
             "'corp:ada', ['reader']"
+        );
+
+        // The certificate of an issuer reaches no other issuer.
+        pages.lock().unwrap().clone_from(&good);
+        secured.administer(&SET.replace("corp", "other")).await;
+        cert(secured.folder.path(), "issuer ca sync corp");
+        let with_certificate = async |line: &str| {
+            let line = format!("{line} --ca sync/ca.crt --cert sync/corp.crt --key sync/corp.key");
+            ended(kotoba(&secured.cluster, secured.folder.path(), line.split(' '))).await
+        };
+        let synced = with_certificate(SYNC).await;
+        assert!(synced.status.success(), "{synced:?}");
+        let listed = String::from_utf8(with_certificate("issuer list").await.stdout).unwrap();
+        assert!(listed.contains("corp") && !listed.contains("other"), "{listed}");
+        let own = secured.with_certificate("ca", &Identity::Issuer("corp".to_owned()));
+        let request = SetIssuerKeysRequest {
+            name: "other".to_owned(),
+            url: URL.to_owned(),
+            keys: json!({"keys": [signer.public_key()]}).to_string(),
+        };
+        let refusal = IssuerCalls(secured.client(own)).set_keys(request).await.unwrap_err();
+        assert!(refusal.to_string().contains("needs the role admin"), "{refusal}");
+        let failed = with_certificate("issuer sync corp --exit-on-failure").await;
+        assert!(
+            String::from_utf8_lossy(&failed.stderr).contains("certificate"),
+            "{failed:?}"
         );
     });
 }

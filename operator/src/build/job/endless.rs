@@ -46,12 +46,12 @@ impl Jobs<'_> {
         self.endless(self.cluster.name.follow_job(), &task, pod)
     }
 
-    fn own_address(&self) -> String {
+    pub(super) fn own_address(&self) -> String {
         format!("--cluster={}", self.cluster.name.service_address(CLIENT_PORT))
     }
 
     /// The command ends when it keeps failing. The kubelet then starts it again with the present keys, also without an operator.
-    fn endless(&self, name: String, task: &Task, mut pod: PodSpec) -> Job {
+    pub(super) fn endless(&self, name: String, task: &Task, mut pod: PodSpec) -> Job {
         pod.restart_policy = Some("OnFailure".to_owned());
         let spec = JobSpec {
             active_deadline_seconds: None,

@@ -4,6 +4,7 @@
 mod answers;
 mod catalogue;
 mod process;
+mod resources;
 mod security;
 
 use std::net::SocketAddr;
@@ -16,6 +17,8 @@ use kotoba_proto::v1::access_service_server::AccessServiceServer;
 use kotoba_proto::v1::admin_service_server::AdminServiceServer;
 use kotoba_proto::v1::change_service_server::ChangeServiceServer;
 use kotoba_proto::v1::cluster_service_server::ClusterServiceServer;
+use kotoba_proto::v1::issuer_service_server::IssuerServiceServer;
+use kotoba_proto::v1::resource_service_server::ResourceServiceServer;
 use process::Process;
 use security::Security;
 use tokio::net::TcpListener;
@@ -56,6 +59,8 @@ impl Database {
             .add_service(ClusterServiceServer::new(process.clone()))
             .add_service(ChangeServiceServer::new(process.clone()))
             .add_service(AccessServiceServer::new(process.clone()))
+            .add_service(IssuerServiceServer::new(process.clone()))
+            .add_service(ResourceServiceServer::new(process.clone()))
             .serve_with_incoming(
                 TcpListenerStream::new(listener).then(move |stream| process.clone().open(stream.unwrap())),
             );

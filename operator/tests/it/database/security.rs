@@ -14,6 +14,7 @@ use tonic::{Request, Response, Status};
 
 use super::catalogue::State;
 use super::process::Process;
+use super::resources::Resources;
 
 #[derive(Debug, Default)]
 pub struct Security {
@@ -23,6 +24,7 @@ pub struct Security {
     pub can_go_back: bool,
     pub users: BTreeMap<String, v1::SetUserRequest>,
     pub policy: v1::SetPolicyRequest,
+    pub resources: Resources,
 }
 
 impl Security {
@@ -64,7 +66,7 @@ impl Process {
         Ok(Connection(server.accept(stream, Protocol::Grpc).await?.0))
     }
 
-    fn change<T: Default>(&self, change: impl FnOnce(&mut Security)) -> Result<Response<T>, Status> {
+    pub(super) fn change<T: Default>(&self, change: impl FnOnce(&mut Security)) -> Result<Response<T>, Status> {
         self.database.write(|state| {
             change(state.secured());
             Ok(Response::new(T::default()))

@@ -218,6 +218,7 @@ pub fn observed() -> impl Strategy<Value = Observed> {
     let applied = prop::option::weighted(0.05, prop::option::of(1..=3));
     (seen, leaving, given_up, any::<bool>(), applied).prop_map(
         |((slots, latched, seen, database), leaving, (given_up, small), resizes_pods, applied)| Observed {
+            issuers: Default::default(),
             secrets: Default::default(),
             users: None,
             backups: Default::default(),

@@ -3,6 +3,7 @@
 mod backups;
 mod copies;
 mod founding;
+mod issuers;
 mod jobs;
 mod logins;
 mod maintenance;

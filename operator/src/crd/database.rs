@@ -1,0 +1,74 @@
+//! The custom resource `KotobaDatabase`.
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
+use kube::{CustomResource, KubeSchema};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// The rules are those of the database. Its names are not case-sensitive, so only lower case is accepted here.
+pub(super) const DATABASE_NAME: &str = r"^[a-z0-9][-a-z0-9.]+[a-z0-9]$";
+
+/// A database in a cluster.
+#[derive(CustomResource, KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
+#[kube(
+    group = "kotoba.dev",
+    version = "v1alpha1",
+    kind = "KotobaDatabase",
+    namespaced,
+    status = "KotobaDatabaseStatus",
+    shortname = "kdb",
+    category = "kotoba",
+    derive = "PartialEq",
+    doc = "A database in a KotobaCluster. Deleting it deletes no data, unless spec.deletionPolicy is Delete.",
+    printcolumn(name = "Cluster", type_ = "string", json_path = ".spec.cluster"),
+    printcolumn(name = "Ready", type_ = "string", json_path = r#".status.conditions[?(@.type=="Ready")].status"#),
+    printcolumn(name = "Status", type_ = "string", json_path = r#".status.conditions[?(@.type=="Ready")].message"#),
+    printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp"),
+    validation = Rule::new("size(self.metadata.name) <= 63").message("the name must have at most 63 characters"),
+    validation = Rule::new("self.spec.cluster == oldSelf.spec.cluster").message("spec.cluster cannot be changed: create another KotobaDatabase"),
+    validation = Rule::new("(has(self.spec.name) ? self.spec.name : self.metadata.name) == (has(oldSelf.spec.name) ? oldSelf.spec.name : oldSelf.metadata.name)")
+        .message("a database cannot be renamed: create another KotobaDatabase")
+)]
+#[serde(rename_all = "camelCase")]
+pub struct KotobaDatabaseSpec {
+    /// The name of a KotobaCluster in this namespace. It cannot be changed.
+    #[schemars(length(min = 1, max = 40), regex(pattern = r"^[a-z][-a-z0-9]*$"))]
+    pub cluster: String,
+
+    /// The name of the database, which has 3 to 63 lower-case letters, digits, dots and dashes. It cannot be changed.
+    /// Default: the name of this resource.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 63), regex(pattern = DATABASE_NAME))]
+    pub name: Option<String>,
+
+    /// What happens to the database when this resource is deleted. Retain keeps it, and Delete drops it. A database that
+    /// this resource has not created is always kept. Default Retain.
+    #[serde(default)]
+    pub deletion_policy: DeletionPolicy,
+}
+
+#[derive(JsonSchema, Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+pub enum DeletionPolicy {
+    #[default]
+    Retain,
+    Delete,
+}
+
+/// Whether the database exists.
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct KotobaDatabaseStatus {
+    /// The metadata.generation that this status describes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub observed_generation: Option<i64>,
+
+    /// The id of the cluster in which the database has existed. If it is dropped there, it is not created again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cluster_id: Option<String>,
+
+    /// The condition Ready.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 10))]
+    #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
+    pub conditions: Vec<Condition>,
+}

@@ -1,0 +1,199 @@
+//! Creates the databases that resources name, and drops those whose resource was deleted with the policy `Delete`.
+
+use std::collections::BTreeSet;
+
+use kotoba_proto::v1::{CreateDatabaseRequest, DropDatabaseRequest, ListedDatabase, NoteDatabaseRequest};
+use kube::ResourceExt;
+use kube::api::{Api, PostParams};
+use serde::{Deserialize, Serialize};
+
+use super::cluster::Reached;
+use super::kinds::{Listed, Managed, NOT_FOUND, report};
+use super::{NAME_TAKEN, PENDING, Progress, failed};
+use crate::apply;
+use crate::crd::{DeletionPolicy, KotobaDatabase};
+use crate::reconcile::{Error, still_leading};
+use crate::refusal::is_namespace_ending;
+use crate::status::Verdict;
+
+const CREATED: &str = "Created";
+const ADOPTED: &str = "Adopted";
+const UNPROCESSABLE: u16 = 422;
+
+/// What the catalogue keeps of the resource that has created a database.
+#[derive(Serialize, Deserialize)]
+struct Note {
+    resource: String,
+    /// A KotobaCluster with another uid was created again on the same volumes. Its resources may not have been applied yet.
+    cluster_uid: String,
+    policy: DeletionPolicy,
+}
+
+impl Note {
+    fn of(database: &ListedDatabase) -> Option<Note> {
+        serde_json::from_str(&database.note).ok()
+    }
+
+    fn text_for(cluster: &Reached<'_>, resource: &KotobaDatabase) -> String {
+        let note = Note {
+            resource: resource.name_any(),
+            cluster_uid: cluster.spec.uid.clone(),
+            policy: resource.spec.deletion_policy,
+        };
+        serde_json::to_string(&note).expect("a note has a JSON form")
+    }
+}
+
+/// Returns the names of the databases that clients can use afterwards.
+pub(super) async fn reconcile(
+    cluster: &Reached<'_>,
+    resources: &Listed<KotobaDatabase>,
+    progress: &mut Progress,
+) -> BTreeSet<String> {
+    let mut online = BTreeSet::new();
+    for database in &cluster.listed.databases {
+        let is_dropped = match Note::of(database).filter(|note| !resources.has(&note.resource, &database.name)) {
+            Some(note) => progress.note(take_leave(cluster, resources, database, &note).await) == Some(true),
+            None => false,
+        };
+        online.extend((database.is_online && !is_dropped).then(|| database.name.clone()));
+    }
+    for resource in resources.living() {
+        let mut listed = cluster.listed.databases.iter();
+        let database = listed.find(|database| database.name == resource.target());
+        let verdict = progress.judge(keep(cluster, resources, resource, database).await);
+        let exists = [CREATED, ADOPTED].contains(&verdict.reason);
+        online.extend(exists.then(|| resource.target().to_owned()));
+        let seen_in = cluster.status.cluster_id.as_deref().filter(|_| exists);
+        progress.note(report(cluster.context, resource, verdict, seen_in).await);
+    }
+    online
+}
+
+async fn keep(
+    cluster: &Reached<'_>,
+    resources: &Listed<KotobaDatabase>,
+    resource: &KotobaDatabase,
+    database: Option<&ListedDatabase>,
+) -> Result<Verdict, Error> {
+    let admin = &cluster.context.admin;
+    let name = resource.target();
+    let note = Note::text_for(cluster, resource);
+    let creator = database.and_then(Note::of).map(|note| note.resource);
+    if let Some(rival) = resources.rival_of(resource, creator.as_deref()) {
+        let message = format!("the KotobaDatabase {rival} has the database {name}: delete one of the two");
+        return Ok(Verdict::no(NAME_TAKEN, message));
+    }
+    let seen_in = resource.status.as_ref().and_then(|status| status.cluster_id.as_ref());
+    match database {
+        // An empty database would hide the loss from applications, and would take the name that a restore needs.
+        None if seen_in == cluster.status.cluster_id.as_ref() => {
+            let message = format!(
+                "the database {name} was dropped: restore it with `kubectl kotoba restore {} --database {name}`, or delete \
+                 this resource and apply it again to get an empty database",
+                cluster.spec.name.name
+            );
+            return Ok(Verdict::no("Dropped", message));
+        }
+        None => {
+            still_leading(cluster.context)?;
+            let name = name.to_owned();
+            let created = admin
+                .create_database(&cluster.member, CreateDatabaseRequest { name, note })
+                .await;
+            created.map_err(failed("create the database"))?;
+        }
+        Some(database) if database.is_restoring => {
+            return Ok(Verdict::no(PENDING, format!("the database {name} is being restored")));
+        }
+        Some(database) if !database.is_online => {
+            return Ok(Verdict::no(PENDING, format!("the database {name} is being created")));
+        }
+        Some(_) if creator != resource.metadata.name => {
+            let message =
+                format!("the database {name} is online; this resource has not created it, and will never drop it");
+            return Ok(Verdict::yes(ADOPTED, message));
+        }
+        Some(database) if database.note != note => set_note(cluster, database, note).await?,
+        Some(_) => {}
+    }
+    let fate = match resource.spec.deletion_policy {
+        DeletionPolicy::Retain => "is kept",
+        DeletionPolicy::Delete => "is dropped",
+    };
+    Ok(Verdict::yes(
+        CREATED,
+        format!("the database {name} is online, and {fate} when this resource is deleted"),
+    ))
+}
+
+/// Drops the database of a resource that is gone, or else removes its note. Returns whether it was dropped.
+async fn take_leave(
+    cluster: &Reached<'_>,
+    resources: &Listed<KotobaDatabase>,
+    database: &ListedDatabase,
+    note: &Note,
+) -> Result<bool, Error> {
+    let is_unwanted = note.policy == DeletionPolicy::Delete
+        && note.cluster_uid == cluster.spec.uid
+        && resources.is_defined
+        && resources.items.iter().all(|other| other.target() != database.name);
+    if !is_unwanted || !could_be_created(cluster).await? {
+        return set_note(cluster, database, String::new()).await.map(|()| false);
+    }
+    still_leading(cluster.context)?;
+    let request = DropDatabaseRequest {
+        number: database.number,
+    };
+    let dropped = cluster.context.admin.drop_database(&cluster.member, request).await;
+    dropped.map_err(failed(format!("drop the database {}", database.name)))?;
+    tracing::info!(
+        namespace = cluster.spec.name.namespace,
+        name = cluster.spec.name.name,
+        database = database.name,
+        "the database is dropped, because its resource was deleted"
+    );
+    Ok(true)
+}
+
+async fn set_note(cluster: &Reached<'_>, database: &ListedDatabase, note: String) -> Result<(), Error> {
+    still_leading(cluster.context)?;
+    let number = database.number;
+    let noted = cluster
+        .context
+        .admin
+        .note_database(&cluster.member, NoteDatabaseRequest { number, note })
+        .await;
+    noted.map_err(failed(format!(
+        "note the deletion policy of the database {}",
+        database.name
+    )))
+}
+
+/// Returns false while the namespace or the CRD is being deleted, which deletes all resources too.
+///
+/// A dry run shows both without rights outside the namespace. The API server checks them before it validates an object, and
+/// this one is invalid, so no quota or policy has a say.
+async fn could_be_created(cluster: &Reached<'_>) -> Result<bool, Error> {
+    let api: Api<KotobaDatabase> = Api::namespaced(cluster.context.client.clone(), &cluster.spec.name.namespace);
+    let dry_run = PostParams {
+        dry_run: true,
+        field_manager: None,
+    };
+    let invalid = KotobaDatabase::new("dry-run", Default::default());
+    match api.create(&dry_run, &invalid).await {
+        Ok(_) => Ok(true),
+        Err(kube::Error::Api(status)) if status.code == UNPROCESSABLE => Ok(true),
+        Err(kube::Error::Api(status))
+            if status.code == NOT_FOUND || status.message.contains("definition is terminating") =>
+        {
+            Ok(false)
+        }
+        Err(error) if is_namespace_ending(&error) => Ok(false),
+        Err(source) => {
+            let kind = "KotobaDatabase".to_owned();
+            let name = invalid.name_any();
+            Err(apply::Error::Object { kind, name, source }.into())
+        }
+    }
+}

@@ -1,0 +1,125 @@
+//! The pass over the `KotobaDatabase` and `KotobaUser` resources of one cluster.
+//!
+//! It runs apart from the pass over the cluster, so that neither a thousand users nor a missing CRD can delay a repair.
+//! There are no finalizers. The database keeps a note of each resource, and a pass finds the notes whose resource is gone.
+
+mod cluster;
+mod databases;
+mod kinds;
+mod queue;
+mod secrets;
+mod users;
+
+use std::time::Duration;
+
+use kotoba_proto::error::error_chain;
+pub use queue::watch_resources;
+
+use self::cluster::{Reached, Wait};
+use self::kinds::{Listed, Managed, list_resources, report};
+use crate::admin::CallError;
+use crate::crd::{ConditionStatus, KotobaDatabase, KotobaUser};
+use crate::names::ClusterName;
+use crate::reconcile::{Context, Error, is_conflict, is_ending, refusal};
+use crate::status::{REFUSED, Verdict};
+
+/// Secrets are not watched, and neither is what people change in the database.
+const RECHECK_AT_REST: Duration = Duration::from_secs(60);
+const RECHECK_WHILE_WAITING: Duration = Duration::from_secs(5);
+
+/// The reason of a resource that needs nothing but time.
+const PENDING: &str = "Pending";
+const NAME_TAKEN: &str = "NameTaken";
+const DEFAULT_DATABASE: &str = "neo4j";
+
+/// What a pass has found so far.
+#[derive(Default)]
+struct Progress {
+    is_waiting: bool,
+    /// The first failure that no condition shows. The other resources are handled nevertheless.
+    failure: Option<Error>,
+}
+
+/// Returns when the next pass is due. It is none if only a watch can bring more work.
+pub async fn reconcile_resources(name: &ClusterName, context: &Context) -> Result<Option<Duration>, Error> {
+    let databases = list_resources::<KotobaDatabase>(&context.client, name).await?;
+    let users = list_resources::<KotobaUser>(&context.client, name).await?;
+    let has_resources = !databases.items.is_empty() || !users.items.is_empty();
+    let mut progress = Progress::default();
+    let recheck = match Box::pin(Reached::read(name, context)).await? {
+        Ok(cluster) => {
+            let online = Box::pin(databases::reconcile(&cluster, &databases, &mut progress)).await;
+            Box::pin(users::reconcile(&cluster, &users, &online, &mut progress)).await;
+            progress.is_waiting |= has_resources && cluster.is_replacing_authority();
+            has_resources.then_some(RECHECK_AT_REST)
+        }
+        Err(wait) => {
+            progress.report_wait(context, &databases, &wait).await;
+            progress.report_wait(context, &users, &wait).await;
+            progress.is_waiting |= has_resources && matches!(wait, Wait::Passing(_));
+            // The database may still have the notes of resources that are gone.
+            (!matches!(wait, Wait::NoCluster(_))).then_some(RECHECK_AT_REST)
+        }
+    };
+    match progress.failure {
+        Some(failure) => Err(failure),
+        None if progress.is_waiting => Ok(Some(RECHECK_WHILE_WAITING)),
+        None => Ok(recheck),
+    }
+}
+
+impl Progress {
+    fn note<T>(&mut self, outcome: Result<T, Error>) -> Option<T> {
+        match outcome {
+            Ok(value) => return Some(value),
+            Err(error) if is_conflict(&error) || is_ending(&error) => self.is_waiting = true,
+            Err(error) => drop(self.failure.get_or_insert(error)),
+        }
+        None
+    }
+
+    fn judge(&mut self, outcome: Result<Verdict, Error>) -> Verdict {
+        let verdict = outcome.unwrap_or_else(verdict_of);
+        self.is_waiting |= verdict.reason == PENDING;
+        verdict
+    }
+
+    /// A database or a user stays as it is while its cluster is out of reach, so a resource that is ready stays ready.
+    async fn report_wait<K: Managed>(&mut self, context: &Context, resources: &Listed<K>, wait: &Wait) {
+        let (Wait::NoCluster(message) | Wait::Lasting(message) | Wait::Passing(message)) = wait;
+        for resource in resources.living() {
+            if matches!(wait, Wait::NoCluster(_)) || resource.readiness() != ConditionStatus::True {
+                let verdict = Verdict::no("WaitingForCluster", message);
+                self.note(report(context, resource, verdict, None).await);
+            }
+        }
+    }
+}
+
+/// Turns a failure into the condition of its resource.
+fn verdict_of(error: impl Into<Error>) -> Verdict {
+    let error = error.into();
+    let lasting = match &error {
+        Error::Database { what, source } => source.lasting_cause().map(|cause| format!("cannot {what}: {cause}")),
+        other => refusal(other),
+    };
+    match lasting {
+        Some(cause) => Verdict::no(REFUSED, cause),
+        None => Verdict::no(
+            PENDING,
+            format!("a step has failed, and is tried again: {}", error_chain(&error)),
+        ),
+    }
+}
+
+fn failed(what: impl Into<String>) -> impl FnOnce(CallError) -> Error {
+    |source| Error::Database {
+        what: what.into(),
+        source: Box::new(source),
+    }
+}
+
+/// The default database also answers to the name of the product.
+fn database_name(name: &str) -> &str {
+    if name == "kotoba" { DEFAULT_DATABASE } else { name }
+}

@@ -12,7 +12,8 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::index::{self, RULES};
-use super::{SlotRange, end_of};
+use super::{HEAD_BYTES, SlotRange, end_of, node_inline};
+use crate::id::EntityId;
 use crate::read::{Answer, Read, SlotScan};
 
 const MARK: u8 = b'D';
@@ -84,8 +85,22 @@ impl DatabaseId {
     pub fn insert_prefix(self, buffer: &mut Vec<u8>, start: usize) {
         if !self.is_default() {
             let position = buffer.len().min(start + SLOT_BYTES);
-            buffer.splice(position..position, self.prefix());
+            let end = buffer.len();
+            buffer.extend_from_slice(&self.prefix());
+            buffer.copy_within(position..end, position + PREFIX_BYTES);
+            buffer[position..][..PREFIX_BYTES].copy_from_slice(&self.prefix());
         }
+    }
+
+    /// Returns the stored key of a node outside the default database. Its fixed length keeps a scan from copying each key.
+    #[inline]
+    pub fn node_key(self, id: EntityId) -> [u8; HEAD_BYTES + PREFIX_BYTES] {
+        let plain = node_inline(id);
+        let mut key = [0; HEAD_BYTES + PREFIX_BYTES];
+        key[..SLOT_BYTES].copy_from_slice(&plain[..SLOT_BYTES]);
+        key[SLOT_BYTES..][..PREFIX_BYTES].copy_from_slice(&self.prefix());
+        key[SLOT_BYTES + PREFIX_BYTES..].copy_from_slice(&plain[SLOT_BYTES..]);
+        key
     }
 
     /// Returns the plain form of a stored key of this database. Any other key is returned as it is.

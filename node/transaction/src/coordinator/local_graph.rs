@@ -157,7 +157,7 @@ impl LocalReplicas {
         self.database.insert_prefix(buffer, start);
     }
 
-    /// `put_subject` must append the same number of bytes for every node.
+    /// `put_subject` must append a stored key of the same length for every node.
     fn prefetch(&mut self, scope: Scope, nodes: &[EntityId], put_subject: impl Fn(&mut Vec<u8>, EntityId)) {
         let mut length = 0;
         for node in nodes.iter().filter(|node| node.virtual_number().is_none()) {
@@ -166,7 +166,6 @@ impl LocalReplicas {
             let subjects = &mut self.prefetched[position];
             let before = subjects.len();
             put_subject(subjects, *node);
-            self.database.insert_prefix(subjects, before);
             length = subjects.len() - before;
         }
         for ((_, source), subjects) in self.sources.iter().zip(&mut self.prefetched) {
@@ -274,8 +273,11 @@ fn stored<'k>(database: DatabaseId, key: &'k [u8], buffer: &'k mut SmallVec<[u8;
 
 impl LocalGraph for LocalReplicas {
     fn node(&mut self, id: EntityId) -> Option<Arc<[u8]>> {
-        let (key, mut buffer) = (key::node_inline(id), SmallVec::new());
-        let key = stored(self.database, &key, &mut buffer);
+        let key: &[u8] = if self.database.is_default() {
+            &key::node_inline(id)
+        } else {
+            &self.database.node_key(id)
+        };
         self.read(key, Kind::Node, |reader, view| {
             reader.node(view, key).map(|extract| (extract.bytes, extract.since))
         })
@@ -336,14 +338,22 @@ impl LocalGraph for LocalReplicas {
     }
 
     fn prefetch_nodes(&mut self, nodes: &[EntityId]) {
+        let database = self.database;
         self.prefetch(Scope::Key, nodes, |subjects, node| {
-            subjects.extend(key::node_inline(node))
+            if database.is_default() {
+                subjects.extend(key::node_inline(node));
+            } else {
+                subjects.extend(database.node_key(node));
+            }
         });
     }
 
     fn prefetch_halves(&mut self, nodes: &[EntityId], is_out: bool, edge_type: &str) {
+        let database = self.database;
         self.prefetch(Scope::WithoutLastTwoIds, nodes, |subjects, node| {
+            let start = subjects.len();
             key::put_halves_begin(subjects, node, is_out, Some(edge_type));
+            database.insert_prefix(subjects, start);
         });
     }
 

@@ -23,6 +23,8 @@ pub const READ_GROUP_LABEL: &str = "kotoba.dev/read-group";
 pub const OWNER_LABEL: &str = "kotoba.dev/owner-uid";
 /// On jobs and their pods: backup, drill or restore.
 pub const TASK_LABEL: &str = "kotoba.dev/task";
+/// The task of a job that fetches the keys of an issuer.
+pub const ISSUER_TASK: &str = "issuer";
 /// On the jobs of a schedule: its name.
 pub const SCHEDULE_LABEL: &str = "kotoba.dev/schedule";
 /// On a Secret that was generated for a KotobaUser: the name of that resource.

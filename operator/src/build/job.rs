@@ -27,7 +27,6 @@ use crate::validate::{ValidatedCluster, quantity};
 pub const BACKUP: &str = "backup";
 pub const DRILL: &str = "drill";
 pub const ARCHIVE: &str = "archive";
-pub const ISSUER: &str = "issuer";
 const RESTORE: &str = "restore";
 const MIGRATE: &str = "migrate";
 const PROMOTE: &str = "promote";

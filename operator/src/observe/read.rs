@@ -18,10 +18,9 @@ use super::owners::{owns_claims, takes_along};
 use super::pod::{of_pod, recipe};
 use super::refused::refused_pods;
 use super::{Claim, Host, HostState, MoveCause, NotedDisk, Observed, Slot, StatefulSet};
-use crate::build::job::ISSUER;
 use crate::crd::{ConditionType, KotobaClusterStatus, RecoveryState, Topology};
 use crate::names::{
-    ClusterName, DATA_VOLUME, DISK_ANNOTATION, MEMBER_ANNOTATION, MOVE_ANNOTATION, PROTECTION_ANNOTATION,
+    ClusterName, DATA_VOLUME, DISK_ANNOTATION, ISSUER_TASK, MEMBER_ANNOTATION, MOVE_ANNOTATION, PROTECTION_ANNOTATION,
 };
 use crate::platform::Platform;
 use crate::recipe::Recipe;
@@ -80,7 +79,7 @@ pub async fn read_kubernetes(
         issuers: Issuers {
             listed: None,
             kubernetes: Box::pin(read_kubernetes_issuer(client, cluster)).await,
-            jobs: jobs.iter().filter(|job| job.task == ISSUER).cloned().collect(),
+            jobs: jobs.iter().filter(|job| job.task == ISSUER_TASK).cloned().collect(),
         },
         restore_job,
         migration: Box::pin(super::migration::read(client, cluster, recorded.migration)).await?,

@@ -4,16 +4,16 @@ use k8s_openapi::api::batch::v1::Job;
 use kotoba_tls::files::{CA, CLIENTS};
 use serde_json::json;
 
-use super::{ISSUER, Jobs, REPORT, Task, add_volume, certificate_variables, typed};
+use super::{Jobs, REPORT, Task, add_volume, certificate_variables, typed};
 use crate::crd::{JobOptions, TokenIssuer};
-use crate::names::{TLS_DIRECTORY, TLS_VOLUME};
+use crate::names::{ISSUER_TASK, TLS_DIRECTORY, TLS_VOLUME};
 
 const ISSUER_CA_DIRECTORY: &str = "/etc/kotoba/issuer";
 
 impl Jobs<'_> {
     pub fn issuer(&self, issuer: &TokenIssuer) -> Job {
         let name = self.cluster.name.issuer_job(&issuer.name);
-        let mut arguments = Vec::from([ISSUER, "sync", &issuer.name, "--exit-on-failure"].map(str::to_owned));
+        let mut arguments = Vec::from(["issuer", "sync", &issuer.name, "--exit-on-failure"].map(str::to_owned));
         arguments.push(self.own_address());
         let trusted = issuer.ca_config_map.as_ref();
         arguments.extend(trusted.map(|_| format!("--issuer-ca={ISSUER_CA_DIRECTORY}/{CA}")));
@@ -22,7 +22,7 @@ impl Jobs<'_> {
             ..JobOptions::default()
         };
         let task = Task {
-            name: ISSUER,
+            name: ISSUER_TASK,
             owner: self.cluster.owner.clone(),
             generation: self.cluster.generation,
             store: None,

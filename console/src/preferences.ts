@@ -34,6 +34,10 @@ export interface Style {
   colour: string;
   /** A property; without one the likeliest is shown. */
   caption?: string;
+  /** The property whose values give the colours of the nodes, in place of the label's colour. */
+  colourBy?: string;
+  /** The property whose numbers give the sizes of the nodes. */
+  sizeBy?: string;
 }
 
 export const history = stored<string[]>("history", []);

@@ -98,7 +98,7 @@ test("the rarest label styles a node, the legend has all labels and types, and a
   for (const entry of [/Entity\s+3/, /Pilot\s+1/, /Place\s+2/, /LANDS_AT\s+1/, /NEAR\s+1/]) await shows(legend, entry);
   for (const [label, colour] of Object.entries({ Entity: "#ff0000", Pilot: "#00ff00", Place: "#0000ff" })) {
     await legend.getByRole("button", { name: label }).click();
-    await page.getByLabel("Colour").fill(colour);
+    await page.getByLabel("Colour", { exact: true }).fill(colour);
   }
   const drawnColours = () =>
     canvas(page).evaluate((own) => {
@@ -226,7 +226,7 @@ test("history, saved queries and styles outlive the page; all works by keyboard,
   await shows(result(page), /3 nodes, 2 relationships/);
   await page.keyboard.press("0");
   await result(page).getByRole("group", { name: "Legend" }).getByRole("button", { name: "Person" }).press("Enter");
-  await page.getByLabel("Colour").fill("#ff0000");
+  await page.getByLabel("Colour", { exact: true }).fill("#ff0000");
   await page.getByLabel("Caption").selectOption("born");
   await settled(page);
   await picture(page, "narrow");
@@ -242,6 +242,35 @@ test("history, saved queries and styles outlive the page; all works by keyboard,
   assert.deepEqual(colours, { corner: 0xff221b17, hasRed: true });
   await page.keyboard.press("Control+ArrowUp");
   assert.equal(await page.getByRole("textbox", { name: "Cypher" }).innerText(), text);
+});
+
+test("properties give nodes their colours and sizes", async (t) => {
+  await query(
+    "UNWIND [[7, 0.5], [7, 0.5], [9, 4.5]] AS row CREATE (:Scored {community: row[0], score: row[1]}) " +
+      "WITH count(*) AS created CREATE (:Scored)",
+  );
+  t.after(() => query("MATCH (n:Scored) DELETE n"));
+  const page = await open(t, address);
+  await run(page, "MATCH (n:Scored) RETURN n");
+  await shows(result(page), /4 nodes/);
+  await settled(page);
+  // Returns the pixels of each colour, in units of the grey disc of the node without properties.
+  const areas = (colours) =>
+    canvas(page).evaluate((canvas, colours) => {
+      const image = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
+      const pixels = new Uint32Array(image.data.buffer);
+      const count = (colour) => pixels.filter((pixel) => pixel === colour).length;
+      return colours.map((colour) => Math.round(count(colour) / count(0xffa3948b)));
+    }, colours);
+  const [blue, orange, yellow, purple] = [0xffd9743b, 0xff3a91e8, 0xff4cc9f2, 0xff5c24b0];
+  await result(page).getByRole("group", { name: "Legend" }).getByRole("button", { name: "Scored" }).click();
+  await page.getByLabel("Colour by").selectOption("community");
+  await until(async () => assert.deepEqual(await areas([blue, orange]), [2, 1]));
+  await page.getByLabel("Colour by").selectOption("score");
+  await until(async () => assert.deepEqual(await areas([blue, yellow, purple]), [0, 2, 1]));
+  await page.getByLabel("Size by").selectOption("score");
+  await until(async () => assert.deepEqual(await areas([yellow, purple]), [0, 3]));
+  await picture(page, "scores");
 });
 
 test("markup, controls and formulas stay text on the page and in files", async (t) => {

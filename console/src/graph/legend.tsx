@@ -1,4 +1,4 @@
-// The labels and types in a picture, with their counts. A label's button sets its colour and its caption.
+// The labels and types in a picture, with their counts. A label's button sets its colour, size and caption.
 
 import { useSignal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
@@ -21,6 +21,22 @@ function byName<T>(things: T[], namesOf: (thing: T) => string[]): Map<string, T[
 
 function StyleEditor({ label, nodes }: { label: string; nodes: GraphNode[] }) {
   const keys = [...new Set(nodes.flatMap(({ properties }) => Object.keys(properties)))];
+  const choice = (title: string, field: "colourBy" | "sizeBy" | "caption", withoutProperty: string) => {
+    const key = chosen(label)?.[field] ?? "";
+    // A property that was chosen for another result stays in the list, so that the choice can be seen and undone.
+    const offered = key === "" || keys.includes(key) ? keys : [key, ...keys];
+    return (
+      <label>
+        {title}{" "}
+        <select value={key} onChange={(event) => choose(label, { [field]: event.currentTarget.value })}>
+          <option value="">{withoutProperty}</option>
+          {offered.map((key) => (
+            <option value={key}>{shortened(key, 40)}</option>
+          ))}
+        </select>
+      </label>
+    );
+  };
   return (
     <div class="card">
       <label>
@@ -31,18 +47,9 @@ function StyleEditor({ label, nodes }: { label: string; nodes: GraphNode[] }) {
           onInput={(event) => choose(label, { colour: event.currentTarget.value })}
         />
       </label>
-      <label>
-        Caption{" "}
-        <select
-          value={chosen(label)?.caption ?? ""}
-          onChange={(event) => choose(label, { caption: event.currentTarget.value })}
-        >
-          <option value="">automatic</option>
-          {keys.map((key) => (
-            <option value={key}>{shortened(key, 40)}</option>
-          ))}
-        </select>
-      </label>
+      {choice("Colour by", "colourBy", "label")}
+      {choice("Size by", "sizeBy", "nothing")}
+      {choice("Caption", "caption", "automatic")}
     </div>
   );
 }
@@ -59,7 +66,7 @@ export function Legend({ graph }: { graph: Graph }) {
       {[...byLabel].slice(0, SHOWN_NAMES).map(([name, nodes]) => (
         <button
           aria-expanded={label === name}
-          title="Colour and caption"
+          title="Colour, size and caption"
           onClick={() => (edited.value = label === name ? undefined : name)}
         >
           <i class="dot" style={{ color: colourOf(name) }} /> <bdi>{shortened(name, 30)}</bdi>{" "}

@@ -1,10 +1,11 @@
 // Draws a graph on a canvas. Arrows and words appear once few enough things are in sight, which keeps thousands smooth.
 
 import type { ZoomTransform } from "d3-zoom";
+import { appearancesOf } from "./appearance";
 import type { Graph, GraphEdge, GraphNode } from "./model";
 import { FEW_NODES } from "./sizes";
 import { Space } from "./space";
-import { captionOf, colourOf, mainLabel } from "./style";
+import { captionOf } from "./style";
 import { type Measure, placeWords, type Point, type Words } from "./words";
 
 export const RADIUS = 16;
@@ -52,22 +53,26 @@ export function paint(context: Context, scene: Scene) {
     graph.edges.filter((edge) => isInSight(edge.source, edge.target)),
   ];
   const radius = Math.max(1.5, RADIUS * view.k);
+  const appearances = appearancesOf(graph);
+  const scaleOf = (node: GraphNode) => appearances[node.index].scale;
   // A few nodes are laid out further apart, so their words have room while the discs are smaller.
   const isLegible = radius >= (graph.nodes.length <= FEW_NODES ? 3 : 5);
   const isDetailed = isLegible && edges.length <= DETAILED_EDGES;
 
   context.strokeStyle = context.fillStyle = colours.line;
   context.lineWidth = isDetailed ? 1.25 : 1 / ratio;
-  if (isDetailed) edges.forEach((edge) => arrow(context, view, edge));
+  if (isDetailed) edges.forEach((edge) => arrow(context, view, edge, scaleOf(edge.target)));
   else lines(context, view, edges);
-  for (const node of nodes) disc(context, view.apply([node.x, node.y]), radius, colourOf(mainLabel(node)));
+  for (const node of nodes) {
+    disc(context, view.apply([node.x, node.y]), radius * scaleOf(node), appearances[node.index].colour);
+  }
 
   context.strokeStyle = context.fillStyle = colours.ink;
   context.lineWidth = 2;
-  if (selected && "source" in selected) arrow(context, view, selected);
+  if (selected && "source" in selected) arrow(context, view, selected, scaleOf(selected.target));
   if (selected && "index" in selected) {
     context.beginPath();
-    context.arc(view.applyX(selected.x), view.applyY(selected.y), radius + 3, 0, 2 * Math.PI);
+    context.arc(view.applyX(selected.x), view.applyY(selected.y), radius * scaleOf(selected) + 3, 0, 2 * Math.PI);
     context.stroke();
   }
 
@@ -77,7 +82,7 @@ export function paint(context: Context, scene: Scene) {
     new Space(width, height, view),
     measuring(context),
     radius,
-    nodes.map((node) => ({ centre: centreOf(node), caption: captionOf(node) })),
+    nodes.map((node) => ({ centre: centreOf(node), radius: radius * scaleOf(node), caption: captionOf(node) })),
     (isDetailed ? edges : []).map((edge) => ({
       from: centreOf(edge.source),
       middle: view.apply(middleOf(edge)),
@@ -118,7 +123,7 @@ function lines(context: Context, view: ZoomTransform, edges: GraphEdge[]) {
   }
 }
 
-function arrow(context: Context, view: ZoomTransform, edge: GraphEdge) {
+function arrow(context: Context, view: ZoomTransform, edge: GraphEdge, targetScale: number) {
   const [[x0, y0], [x1, y1]] = [edge.source, edge.target].map(({ x, y }) => view.apply([x, y]));
   const [mx, my] = view.apply(middleOf(edge));
   const [reach, rise] = edge.source === edge.target ? [y0 - my, y0 + ((my - y0) * 4) / 3] : [0, 0];
@@ -128,7 +133,7 @@ function arrow(context: Context, view: ZoomTransform, edge: GraphEdge) {
     x1 + distance * Math.cos(angle + turn),
     y1 + distance * Math.sin(angle + turn),
   ];
-  const [tip, length] = [RADIUS * view.k + 1, Math.min(9, 9 * view.k)];
+  const [tip, length] = [RADIUS * targetScale * view.k + 1, Math.min(9, 9 * view.k)];
   const spread = (0.45 * length) / (tip + length);
   context.beginPath();
   context.moveTo(x0, y0);

@@ -6,6 +6,7 @@ import { drag } from "d3-drag";
 import { pointer, select } from "d3-selection";
 import { zoom, zoomIdentity } from "d3-zoom";
 import { isDark, styles } from "../preferences";
+import { appearancesOf } from "./appearance";
 import type { Progress, Request } from "./layout";
 import type { Graph, GraphNode } from "./model";
 import { middleOf, paint, RADIUS, type Selection } from "./paint";
@@ -201,7 +202,7 @@ export class Stage {
       .container(this.canvas)
       .clickDistance(3)
       .subject(({ x, y }) => {
-        const node = this.nearest(this.graph.nodes, [x, y], (node) => [node.x, node.y], RADIUS * this.view.k);
+        const node = this.nodeUnder([x, y]);
         return node && { node, x: this.view.applyX(node.x), y: this.view.applyY(node.y) };
       })
       .on("start", ({ subject }) => (this.selected.value = subject.node))
@@ -215,7 +216,16 @@ export class Stage {
   }
 
   private nodeAt(event: Event) {
-    return this.nearest(this.graph.nodes, pointer(event, this.canvas), ({ x, y }) => [x, y], RADIUS * this.view.k);
+    return this.nodeUnder(pointer(event, this.canvas));
+  }
+
+  private nodeUnder(point: [number, number]) {
+    const appearances = appearancesOf(this.graph);
+    const covers = (node: GraphNode) => {
+      const radius = Math.max(RADIUS * appearances[node.index].scale * this.view.k, TOLERANCE);
+      return Math.hypot(this.view.applyX(node.x) - point[0], this.view.applyY(node.y) - point[1]) < radius;
+    };
+    return this.nearest(this.graph.nodes.filter(covers), point, ({ x, y }) => [x, y], Infinity);
   }
 
   private edgeAt(event: Event) {

@@ -19,7 +19,10 @@ const PALETTE = [
   "#96705b",
   "#7aa83b",
 ];
-const UNLABELLED = "#8b94a3";
+/** For a node without a label, or without the property that gives the colours. */
+export const NEUTRAL = "#8b94a3";
+/** Hues that are so many degrees apart never repeat. */
+const GOLDEN_ANGLE = 137.508;
 const LIKELY_CAPTIONS = [/^name$/i, /^title$/i, /name$/i, /^(label|id)$/i];
 const KEPT_LABELS = 500;
 
@@ -37,12 +40,16 @@ export function mainLabel({ labels }: GraphNode): string | undefined {
 }
 
 export function colourOf(label: string | undefined): string {
-  if (label === undefined) return UNLABELLED;
+  if (label === undefined) return NEUTRAL;
   if (!met.has(label)) {
     met.set(label, met.size);
     if (met.size <= KEPT_LABELS) queueMicrotask(() => (metLabels.value = [...met.keys()]));
   }
   return chosen(label)?.colour ?? PALETTE[met.get(label)! % PALETTE.length];
+}
+
+export function categoryColour(position: number): string {
+  return PALETTE[position] ?? `hsl(${(position * GOLDEN_ANGLE) % 360} 55% 55%)`;
 }
 
 export function chosen(label: string | undefined): Style | undefined {

@@ -32,6 +32,7 @@ export type Measure = (text: string, size: number) => number;
 
 export interface Disc {
   centre: Point;
+  radius: number;
   caption: string;
 }
 
@@ -47,9 +48,9 @@ export interface Words extends Box {
   size: number;
 }
 
-/** All is in pixels. Captions choose first, and keep clear of the middles and heads of edges where they can. */
+/** All is in pixels. Captions choose first, and keep clear of the middles and heads of edges where they can. Lines assume the usual radius. */
 export function placeWords(space: Space, measure: Measure, radius: number, discs: Disc[], lines: Line[]) {
-  for (const { centre } of discs) {
+  for (const { centre, radius } of discs) {
     const [x, y] = centre;
     for (const angle of [0, Math.PI / 4])
       space.mark({ x, y, width: 1.6 * radius, height: 1.6 * radius, angle }, COST.taken);
@@ -72,7 +73,7 @@ export function placeWords(space: Space, measure: Measure, radius: number, discs
   };
   const firstFree = (places: Words[]) => places.find((place) => space.costOf(place) < Infinity);
   return {
-    captions: discs.flatMap((disc) => take(captionForms(disc, radius, measure), (places) => cheapest(space, places))),
+    captions: discs.flatMap((disc) => take(captionForms(disc, measure), (places) => cheapest(space, places))),
     types: lines.flatMap((line) => take(typeForms(line, radius, measure), firstFree)),
   };
 }
@@ -86,7 +87,7 @@ function cheapest(space: Space, places: Words[]): Words | undefined {
   return best;
 }
 
-function* captionForms({ centre: [x, y], caption }: Disc, radius: number, measure: Measure): Iterable<Words[]> {
+function* captionForms({ centre: [x, y], radius, caption }: Disc, measure: Measure): Iterable<Words[]> {
   if (caption === "") return;
   for (const text of new Set([caption, shortened(caption, 14), shortened(caption, 8)])) {
     const [size, width, height] = [CAPTION_SIZE, measure(text, CAPTION_SIZE), CAPTION_SIZE];

@@ -8,7 +8,7 @@ use std::process::Command;
 use serde::Deserialize;
 
 /// Each crate, without `kotoba-`, and those of ours that it uses. docs/architecture.md draws the same.
-const ARROWS: [(&str, &[&str]); 27] = [
+const ARROWS: [(&str, &[&str]); 28] = [
     ("testing", &[]),
     ("simulator", &["testing"]),
     ("conformance", &["cypher", "graph", "testing"]),
@@ -39,6 +39,7 @@ const ARROWS: [(&str, &[&str]); 27] = [
     ("drive", &[]),
     ("import", &["tls"]),
     ("search", &["graph"]),
+    ("algorithms", &[]),
     ("cypher", &["graph", "search", "temporal"]),
     ("bolt", &["graph"]),
     ("wire", &["graph", "proto"]),

@@ -4,6 +4,7 @@
 # It is ready after some ten seconds, when HOME_DIR/logs/neo4j.log says "Started".
 # NEO4J_VERSION=2026.08.1 runs that release instead, without APOC, which Maven lacks for it. It needs Java 21 or later, from JAVA_HOME or /usr/lib/jvm, and a HOME_DIR of its own.
 # Its default language is then Cypher 25; NEO4J_LANGUAGE=CYPHER_5 at the first start gives what an upgraded installation has.
+# NEO4J_GDS=1 adds the open Graph Data Science library 2.13 to Neo4j 5.26.
 # Arguments after HEAP are given to neo4j-admin, which then runs instead of the server.
 # The first call installs the jars by Maven (Java 17) into ~/.cache/kotoba. Neo4j is GPL-3.0: it is run, never linked, shipped or copied from.
 set -euo pipefail
@@ -11,6 +12,13 @@ home=$1 ip=$2 heap=${3:-1g}
 cache=${KOTOBA_CACHE:-$HOME/.cache/kotoba}/neo4j
 version=${NEO4J_VERSION:-5.26.30} apoc=5.26.0 java=java main=CommunityEntryPoint settings=()
 [[ $version == 5.26.30 ]] || cache+=-$version
+library=''
+if [[ ${NEO4J_GDS:-} ]]; then
+  cache+=-gds
+  for artifact in proc opengds-extension open-write-services; do
+    library+="<dependency><groupId>org.neo4j.gds</groupId><artifactId>$artifact</artifactId><version>2.13.9</version></dependency>"
+  done
+fi
 
 if [[ $version != 5.* ]]; then
   apoc='' java='' main=Neo4jCommunity
@@ -31,10 +39,13 @@ if [[ ! -f $cache/installed ]]; then
     <dependency><groupId>org.neo4j</groupId><artifactId>neo4j</artifactId><version>$version</version></dependency>
     <dependency><groupId>org.neo4j.app</groupId><artifactId>neo4j-server</artifactId><version>$version</version></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.3.1-jre</version></dependency>
+    $library
   </dependencies>
 </project>
 POM
-  (cd "$cache" && mvn -q -B dependency:copy-dependencies -DoutputDirectory=lib &&
+  # Neo4j looks for procedures only in the folder of plugins.
+  (cd "$cache" && mvn -q -B dependency:copy-dependencies -DexcludeGroupIds=org.neo4j.gds -DoutputDirectory=lib &&
+    { [[ ! $library ]] || mvn -q -B dependency:copy-dependencies -DincludeGroupIds=org.neo4j.gds -DoutputDirectory=plugins; } &&
     { [[ ! $apoc ]] || mvn -q -B dependency:copy "-Dartifact=org.neo4j.procedure:apoc-core:$apoc:jar:core" -DoutputDirectory=plugins; } && touch installed) >&2
 fi
 # APOC's exports fail if they find this part of Hadoop without the rest.
@@ -50,7 +61,7 @@ server.directories.import=import
 server.directories.plugins=$cache/plugins
 server.memory.pagecache.size=${PAGECACHE:-512m}
 dbms.security.auth_enabled=false
-dbms.security.procedures.unrestricted=apoc.*
+dbms.security.procedures.unrestricted=apoc.*,gds.*
 dbms.usage_report.enabled=false
 $(printf '%s\n' "${settings[@]:-}")
 CONF

@@ -1,5 +1,6 @@
 //! Measures KotobaDB and its peers on this machine, one part after the other, and writes down what came out.
 
+mod algorithms;
 mod backups;
 mod bars;
 mod bulk;

@@ -6,8 +6,8 @@ use clap::ValueEnum;
 use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
-    backups, bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open, partitions,
-    recovery, regions, request_cost, search, splits, stream, tls, traversal, workload, writers,
+    algorithms, backups, bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open,
+    partitions, recovery, regions, request_cost, search, splits, stream, tls, traversal, workload, writers,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -28,6 +28,8 @@ pub enum Part {
     Large,
     /// Vector and full-text search, compared with Neo4j
     Search,
+    /// Graph algorithms, compared with Neo4j's Graph Data Science library and NetworKit; this needs 20 GiB of memory
+    Algorithms,
     /// Creates, updates, batches, edges and reads, compared with etcd
     Creates,
     /// Updates of nodes that many clients share
@@ -74,7 +76,7 @@ pub enum Part {
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 29] = [
+    pub const ALL: [Part; 30] = [
         Part::Workload,
         Part::Writes,
         Part::Members,
@@ -83,6 +85,7 @@ impl Part {
         Part::BeyondMemory,
         Part::Large,
         Part::Search,
+        Part::Algorithms,
         Part::Cypher,
         Part::Creates,
         Part::Contention,
@@ -135,6 +138,7 @@ impl Part {
             Part::BeyondMemory => workload::beyond_memory::measure(settings).await,
             Part::Large => workload::large::measure(settings).await,
             Part::Search => search::measure(settings).await,
+            Part::Algorithms => algorithms::measure(settings).await,
             Part::Writers => writers::measure(settings).await,
             Part::Load => load::measure(settings).await,
         }

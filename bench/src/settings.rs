@@ -55,6 +55,7 @@ pub struct Sizes {
     pub workload_percent: u64,
     pub beyond_memory_percent: u64,
     pub search_rows: u64,
+    pub algorithm_relationships: u64,
 }
 
 #[derive(Args, Clone, Copy, Debug, Default)]
@@ -98,6 +99,9 @@ pub struct SizeArgs {
     /// Search: rows of each index; the largest one has ten times as many [default: 100000, quick 5000]
     #[arg(long, value_parser = clap::value_parser!(u64).range(2_000..=10_000_000))]
     search_rows: Option<u64>,
+    /// Algorithms: relationships of the larger graph; the smaller one has a fiftieth [default: 20000000, quick 500000]
+    #[arg(long, value_parser = clap::value_parser!(u64).range(500_000..=100_000_000))]
+    algorithm_relationships: Option<u64>,
 }
 
 impl SizeArgs {
@@ -115,6 +119,7 @@ impl SizeArgs {
             workload_percent,
             beyond_memory_percent,
             search_rows,
+            algorithm_relationships,
         } = if self.quick { Sizes::QUICK } else { Sizes::WHOLE };
         Sizes {
             kills: self.kills.unwrap_or(kills),
@@ -129,6 +134,7 @@ impl SizeArgs {
             workload_percent: self.workload_percent.unwrap_or(workload_percent),
             beyond_memory_percent: self.beyond_memory_percent.unwrap_or(beyond_memory_percent),
             search_rows: self.search_rows.unwrap_or(search_rows),
+            algorithm_relationships: self.algorithm_relationships.unwrap_or(algorithm_relationships),
         }
     }
 }
@@ -147,6 +153,7 @@ impl Sizes {
         workload_percent: 100,
         beyond_memory_percent: 2_500,
         search_rows: 100_000,
+        algorithm_relationships: 20_000_000,
     };
 
     const QUICK: Sizes = Sizes {
@@ -162,6 +169,7 @@ impl Sizes {
         workload_percent: 5,
         beyond_memory_percent: 5,
         search_rows: 5_000,
+        algorithm_relationships: 500_000,
     };
 }
 

@@ -11,7 +11,8 @@ from page import code, page, table
 INTRODUCTION = """
 This page lists all functions and procedures that a [Cypher](../cypher.md) statement can call. `SHOW FUNCTIONS` and
 `SHOW PROCEDURES` list them in a running cluster. Names are not case-sensitive. [APOC](../apoc.md) explains the
-entries whose names begin with `apoc`.
+entries whose names begin with `apoc`, and [Graph algorithms](../algorithms.md) those that begin with `gds`. The procedures
+that estimate the memory of an algorithm are left out here.
 """
 
 FUNCTIONS = """
@@ -57,6 +58,7 @@ def render(member: Member) -> str:
     columns = "YIELD name, category, signature, description RETURN category, signature, description"
     functions = [Entry(*row) for row in member.query(f"SHOW FUNCTIONS {columns}")]
     procedures = [Entry(*row) for row in member.query(f"SHOW PROCEDURES {columns}")]
+    procedures = [entry for entry in procedures if ".estimate(graphNameOrConfiguration" not in entry.signature]
     for entry in functions + procedures:
         if not entry.description:
             raise SystemExit(f"{entry.signature} has no description in the catalogue")
@@ -70,7 +72,7 @@ def check_argument_count(member: Member, function: Entry) -> None:
     """The signature of a function of the language is only a description, so it is compared with the code."""
     name, _, rest = function.signature.partition("(")
     # The argument of exists() must be a property or a pattern, and coalesce() takes any number of arguments.
-    if name in ("exists", "coalesce") or name.startswith(("apoc.", "kotoba.")):
+    if name in ("exists", "coalesce") or name.startswith(("apoc.", "gds.", "kotoba.")):
         return
     most = rest.partition(")")[0].count(" :: ")
     least = most - rest.count("? :: ") - rest.count(" = ")
@@ -82,7 +84,7 @@ def check_argument_count(member: Member, function: Entry) -> None:
 
 def sections(entries: list[Entry]) -> Iterator[str]:
     categories = {entry.category for entry in entries}
-    for category in sorted(categories, key=lambda category: (category.startswith("APOC"), category)):
+    for category in sorted(categories, key=lambda category: (category.startswith(("APOC", "Graph algorithms")), category)):
         rows = [
             [code(entry.signature), entry.description]
             for entry in sorted(entries, key=lambda entry: entry.signature.lower())

@@ -34,7 +34,7 @@ pub struct Job<'a> {
 }
 
 /// One thread of a job.
-pub(crate) struct Worker<'a> {
+pub struct Worker<'a> {
     supervisor: &'a dyn Supervisor,
     turn: Option<Turn<'a>>,
     steps_left: usize,
@@ -64,7 +64,7 @@ impl<'a> Job<'a> {
     }
 
     /// Works on the calling thread. The work must not call the job again, except to report.
-    pub(crate) fn alone<T>(&self, work: impl FnOnce(&mut Worker) -> Result<T, Cancelled>) -> Result<T, Cancelled> {
+    pub fn alone<T>(&self, work: impl FnOnce(&mut Worker) -> Result<T, Cancelled>) -> Result<T, Cancelled> {
         work(&mut Worker {
             supervisor: self.supervisor,
             turn: Some(self.supervisor.take_turn()?),

@@ -20,12 +20,13 @@ use rand::SeedableRng;
 use rand::rngs::SmallRng;
 
 use self::graph::{Adjacency, Shape};
-pub use self::job::{Cancelled, Job, Supervisor, Turn};
+pub use self::job::{Cancelled, Job, Supervisor, Turn, Worker};
 
 /// The nodes of a graph are numbered from zero, without gaps.
 pub type Node = u32;
 
-const NO_NODE: Node = Node::MAX;
+/// No graph has a node with this number.
+pub const NO_NODE: Node = Node::MAX;
 
 pub trait Algorithm {
     type Output;

@@ -73,6 +73,7 @@ pub struct Gateway {
     admission: Arc<Admission>,
     contention: Arc<cypher::Contention>,
     activities: Arc<cypher::Activities>,
+    projections: Arc<cypher::Hosting>,
     /// What `LOAD CSV` may read.
     sources: Sources,
     status: Arc<dyn Fn() -> BoxFuture<'static, Properties> + Send + Sync>,
@@ -103,6 +104,7 @@ impl Gateway {
             admission,
             contention: Arc::default(),
             activities: Arc::default(),
+            projections: Arc::default(),
             statements: cypher::Statements::default(),
             names: cypher::KnownNames::default(),
             neighbourhoods: Mutex::default(),

@@ -65,7 +65,7 @@ pub const ISSUER_OF_OTHERS: Call = quiet("SetIssuerKeys for another issuer", Nee
 
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 82] = [
+pub const GRPC: [Call; 83] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -139,6 +139,7 @@ pub const GRPC: [Call; 82] = [
     call("/kotoba.v1.PeerService/GetTransaction", Need::Member),
     call("/kotoba.v1.PeerService/ListTransactions", Need::Member),
     call("/kotoba.v1.PeerService/GetStatementStatistics", Need::Member),
+    call("/kotoba.v1.PeerService/AskProjectionHost", Need::Member),
     call("/kotoba.v1.PeerService/RunFragment", Need::Member),
     call("/kotoba.v1.PeerService/LeaderStatus", Need::Member),
     call("/kotoba.v1.PeerService/ChangeReplicas", Need::Member),

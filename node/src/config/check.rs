@@ -114,6 +114,12 @@ impl Settings {
         };
         let raft = self.storage.into_config(heartbeat_interval, memory)?;
         let caches = raft.state_cache_bytes.min(most_counted) + raft.log_cache_bytes;
+        let typed_for_algorithms = self.algorithms.memory_mib.filter(|mib| *mib > 0);
+        let typed_for_algorithms = mebibytes("algorithms.memory_mib", typed_for_algorithms, 1..=MOST_MIB)?;
+        let for_algorithms = typed_for_algorithms.map_or(memory::default_for_algorithms(memory), |bytes| {
+            usize::try_from(bytes).unwrap_or(usize::MAX)
+        });
+        let beside_caches = memory::beside_caches(memory, typed_memory.is_some(), caches)?;
         Ok(Config {
             data_dir: self.data_dir.unwrap_or_else(|| PathBuf::from("kotoba-data")),
             peer_listen,
@@ -144,7 +150,14 @@ impl Settings {
             },
             history_retention: history_retention.unwrap_or(Duration::from_secs(600)),
             integrity,
-            working_memory_bytes: memory::beside_caches(memory, typed_memory.is_some(), caches)?,
+            working_memory_bytes: memory::beside_algorithms(
+                memory,
+                typed_memory.is_some(),
+                beside_caches,
+                for_algorithms,
+            )?,
+            algorithm_memory_bytes: for_algorithms,
+            is_algorithm_memory_fixed: typed_for_algorithms.is_some(),
             processors: std::thread::available_parallelism().map_or(0, usize::from).max(2),
             reserve_bytes: reserve.unwrap_or(DEFAULT_RESERVE_BYTES),
             volume: Arc::new(FileSystem),

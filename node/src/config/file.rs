@@ -59,6 +59,8 @@ pub struct Settings {
     #[command(flatten)]
     pub queries: QuerySettings,
     #[command(flatten)]
+    pub algorithms: AlgorithmSettings,
+    #[command(flatten)]
     pub import: ImportSettings,
     #[command(flatten)]
     pub log: LogSettings,
@@ -413,6 +415,21 @@ pub struct QuerySettings {
         env = "KOTOBA_REMOTE_CACHE"
     )]
     pub remote_cache: Option<bool>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]
+#[command(next_help_heading = "Graph algorithms")]
+#[serde(deny_unknown_fields, default)]
+pub struct AlgorithmSettings {
+    /// Memory for the projections and jobs of the graph algorithms, in MiB. 0 means an eighth of memory_mib. More than that
+    /// is taken from the memory for requests. The member with the most holds all projections of the cluster
+    #[arg(
+        id = "algorithms.memory_mib",
+        long = "algorithm-memory-mib",
+        value_name = "MIB",
+        env = "KOTOBA_ALGORITHM_MEMORY_MIB"
+    )]
+    pub memory_mib: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]

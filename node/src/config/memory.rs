@@ -49,6 +49,31 @@ pub fn beside_caches(memory: usize, is_typed: bool, caches: usize) -> Result<usi
     }
 }
 
+/// This fits into the two fifths of the memory that the budgets of requests leave.
+pub fn default_for_algorithms(memory: usize) -> usize {
+    memory / 8
+}
+
+/// Subtracts what the graph algorithms may take beyond their default from the memory that the caches have left.
+pub fn beside_algorithms(memory: usize, is_typed: bool, left: usize, algorithms: usize) -> Result<usize, Impossible> {
+    let rest = left.saturating_sub(algorithms.saturating_sub(default_for_algorithms(memory)));
+    if !is_typed {
+        return Ok(rest.max(memory / 2));
+    }
+    if rest >= memory / 4 {
+        return Ok(rest);
+    }
+    Err(Impossible {
+        key: "algorithms.memory_mib",
+        problem: format!(
+            "= {} leaves too little memory for requests: set at most {}, raise memory_mib, or make the caches smaller",
+            algorithms >> 20,
+            (left - memory / 4 + default_for_algorithms(memory)) >> 20
+        ),
+        related: &["memory_mib", "storage.state_cache_mib"],
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -57,6 +82,13 @@ mod tests {
     fn a_member_takes_three_quarters_of_a_limit() {
         assert_eq!(of_limit("1073741824\n"), 768 << 20);
         assert_eq!(["max\n", "9223372036854771712\n", ""].map(of_limit), [DEFAULT_BYTES; 3]);
+    }
+
+    #[test]
+    fn only_what_the_algorithms_take_beyond_their_default_reduces_the_memory_for_requests() {
+        let rests = [100, 250, 1_250, 1_251].map(|algorithms| beside_algorithms(2_000, true, 1_500, algorithms).ok());
+        assert_eq!(rests, [Some(1_500), Some(1_500), Some(500), None]);
+        assert_eq!(beside_algorithms(2_000, false, 1_500, 8_000), Ok(1_000));
     }
 
     #[test]

@@ -89,6 +89,10 @@ pub struct Config {
     pub volume: Arc<dyn Volume>,
     /// The memory that the caches leave.
     pub working_memory_bytes: usize,
+    /// The memory for the graph algorithms.
+    pub algorithm_memory_bytes: usize,
+    /// Whether that was set, instead of following the member's memory.
+    pub is_algorithm_memory_fixed: bool,
     /// That the process may use; counted as two at least, so that one slow read holds up no other.
     pub processors: usize,
     /// What one query may take.
@@ -224,6 +228,13 @@ impl Config {
                 },
                 lease_reads: Some(self.raft.lease_reads),
                 remote_cache: Some(self.queries.remote_cache),
+            },
+            algorithms: file::AlgorithmSettings {
+                memory_mib: if self.is_algorithm_memory_fixed {
+                    mebibytes(self.algorithm_memory_bytes)
+                } else {
+                    Some(0)
+                },
             },
             import: ImportSettings {
                 dir: Some(

@@ -143,6 +143,7 @@ impl Process {
             space: Arc::new(space),
             admission: Arc::new(Admission::new(
                 config.working_memory_bytes,
+                config.algorithm_memory_bytes,
                 config.processors,
                 config.timing.request_timeout,
             )),

@@ -18,9 +18,10 @@ use kotoba_proto::v1::{
     GetStatusResponse, GetTransactionRequest, GetTransactionResponse, LeaderStatusRequest, ListTransactionsRequest,
     ListTransactionsResponse, MetaAnswer, MetaCommand, NotedDigest, ObserveReplicasRequest, ObserveReplicasResponse,
     ObservedReplica, PartPartition, PartitionRequest, PartitionResponse, PartitionsRequest, PartitionsResponse,
-    PassOnRequest, PassOnResponse, ReadIndexesRequest, ReadIndexesResponse, ReplicaProgress, RunFragmentRequest,
-    RunFragmentResponse, SavedVote, StatementStatisticsRequest, StatementStatisticsResponse, TakeTimestampsRequest,
-    TakeTimestampsResponse, TellMarkRequest, TellMarkResponse, WriteFenceRequest, WriteFenceResponse,
+    PassOnRequest, PassOnResponse, ProjectionHostRequest, ProjectionHostResponse, ReadIndexesRequest,
+    ReadIndexesResponse, ReplicaProgress, RunFragmentRequest, RunFragmentResponse, SavedVote,
+    StatementStatisticsRequest, StatementStatisticsResponse, TakeTimestampsRequest, TakeTimestampsResponse,
+    TellMarkRequest, TellMarkResponse, WriteFenceRequest, WriteFenceResponse,
 };
 use kotoba_raft::{Group, MembershipError, ProposeError};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
@@ -246,6 +247,15 @@ impl PeerService for PeerEndpoint {
         Ok(Response::new(RunFragmentResponse {
             body: result.unwrap_or_default().into(),
         }))
+    }
+
+    async fn ask_projection_host(&self, request: Request<ProjectionHostRequest>) -> Answer<ProjectionHostResponse> {
+        let request = request.into_inner();
+        let gateway = self.member(request.envelope.as_ref())?.gateway();
+        let gateway = gateway.ok_or_else(|| Status::unavailable("this member is starting"))?;
+        let answer = gateway.answer_as_projection_host(&request.body).await;
+        let body = answer.map_err(|error| Status::invalid_argument(error.to_string()))?;
+        Ok(Response::new(ProjectionHostResponse { body: body.into() }))
     }
 
     async fn leader_status(&self, request: Request<LeaderStatusRequest>) -> Answer<GetStatusResponse> {

@@ -7,6 +7,7 @@
 
 mod abandoned;
 mod addresses;
+mod algorithms;
 mod asked_together;
 mod backup;
 mod bad_input;

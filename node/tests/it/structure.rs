@@ -8,7 +8,7 @@ use std::process::Command;
 use serde::Deserialize;
 
 /// Each crate, without `kotoba-`, and those of ours that it uses. docs/architecture.md draws the same.
-const ARROWS: [(&str, &[&str]); 28] = [
+const ARROWS: [(&str, &[&str]); 29] = [
     ("testing", &[]),
     ("simulator", &["testing"]),
     ("conformance", &["cypher", "graph", "testing"]),
@@ -40,7 +40,8 @@ const ARROWS: [(&str, &[&str]); 28] = [
     ("import", &["tls"]),
     ("search", &["graph"]),
     ("algorithms", &[]),
-    ("cypher", &["graph", "search", "temporal"]),
+    ("projections", &["algorithms", "graph"]),
+    ("cypher", &["graph", "projections", "search", "temporal"]),
     ("bolt", &["graph"]),
     ("wire", &["graph", "proto"]),
     ("raft", &["cache", "proto", "state", "tls"]),
@@ -51,7 +52,16 @@ const ARROWS: [(&str, &[&str]); 28] = [
     ),
     (
         "gateway",
-        &["cluster", "cypher", "graph", "import", "proto", "state", "transaction"],
+        &[
+            "cluster",
+            "cypher",
+            "graph",
+            "import",
+            "projections",
+            "proto",
+            "state",
+            "transaction",
+        ],
     ),
     ("backup", &["graph", "proto", "state", "tls"]),
     (

@@ -14,6 +14,7 @@ all=(
   mcp-neo4j-cypher spring-data-neo4j neo4j-migrations jdbc graphql cognee neomodel cypher-shell bolt-4 cartography
   graphiti llama-index langchain-neo4j neo4j-graphrag mem0 mcp-neo4j-memory lightrag java-cdc
   neo4j-browser spark neo4j-ogm liquibase langchain-js neogma neode haystack spring-ai
+  graphdatascience-1 graphdatascience-2 graphframes
 )
 cache=${KOTOBA_CACHE:-$HOME/.cache/kotoba}/programs
 start_timeout_s=60
@@ -61,7 +62,7 @@ check() (
   local source=$here/$1 folder=$cache/$1 limit=(timeout --foreground --verbose "$check_timeout_s")
   mkdir "$work/$1" && cd "$work/$1" || exit
   export CLASSPATH="$folder/lib/*:$source:." NODE_PATH=$folder/node_modules:$here/steps
-  export PYTHONPATH=$here/steps PATH=$folder/venv/bin:$PATH PROGRAM_FOLDER=$folder
+  export PYTHONPATH=$here/steps PATH=$folder/venv/bin:$PATH PROGRAM_FOLDER=$folder KOTOBA=$target
   [[ ! -e $source/java.options ]] || export JDK_JAVA_OPTIONS=@$source/java.options
   if [[ -e $source/check.py ]]; then
     "${limit[@]}" python3 -u "$source/check.py" "$2"
@@ -76,7 +77,10 @@ check() (
 # The cluster gets a random loopback address, so that its standard ports are free.
 start_cluster() {
   local host=127.$((RANDOM % 250 + 1)).$((RANDOM % 250 + 1)).1 deadline=$((SECONDS + start_timeout_s))
-  local options=(--members 1 --address "$host:7600")
+  # The clients for the graph algorithms must not depend on the member that they reach.
+  local members=1
+  [[ $program != graphdatascience-* ]] || members=3
+  local options=(--members "$members" --address "$host:7600")
   # The check of Neo4j Browser serves its pages from this origin.
   [[ $program != neo4j-browser ]] || options+=(--allowed-origins "http://$host:8080")
   address=$host:7687
@@ -116,6 +120,7 @@ usage() {
 
 target=${1:-}
 [[ $target == bolt://* || -x $target ]] || usage
+[[ $target == bolt://* ]] || target=$(realpath "$target")
 shift
 chosen=("$@")
 [[ $# -gt 0 ]] || chosen=("${all[@]}")

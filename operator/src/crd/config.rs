@@ -123,6 +123,11 @@ pub struct Config {
     #[schemars(range(min = 48, max = 1048576))]
     pub query_memory_mib: Option<i64>,
 
+    /// Memory for the projections and jobs of the graph algorithms, in MiB. Default: an eighth of the member's memory.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 1048576))]
+    pub algorithm_memory_mib: Option<i64>,
+
     /// A Cypher statement that takes at least this many milliseconds is logged. 0 turns the log off. Default 1000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0))]
@@ -183,7 +188,7 @@ const MOST_MIB: i64 = 1_048_576;
 
 impl Config {
     /// All settings that count something, set or not.
-    pub fn numbers(&self) -> [Number; 15] {
+    pub fn numbers(&self) -> [Number; 16] {
         let number = |field, variable, value, least, most| Number {
             field,
             variable,
@@ -275,6 +280,13 @@ impl Config {
                 "KOTOBA_QUERY_MEMORY_MIB",
                 self.query_memory_mib,
                 48,
+                MOST_MIB,
+            ),
+            number(
+                "algorithmMemoryMib",
+                "KOTOBA_ALGORITHM_MEMORY_MIB",
+                self.algorithm_memory_mib,
+                1,
                 MOST_MIB,
             ),
             number("querySlowMs", "KOTOBA_QUERY_SLOW_MS", self.query_slow_ms, 0, i64::MAX),

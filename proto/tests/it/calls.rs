@@ -146,6 +146,12 @@ impl PeerService for Member {
     async fn run_fragment(&self, _: Request<RunFragmentRequest>) -> Result<Response<RunFragmentResponse>, Status> {
         Err(Status::unimplemented("not in this test"))
     }
+    async fn ask_projection_host(
+        &self,
+        _: Request<ProjectionHostRequest>,
+    ) -> Result<Response<ProjectionHostResponse>, Status> {
+        Err(Status::unimplemented("not in this test"))
+    }
     async fn leader_status(&self, _: Request<LeaderStatusRequest>) -> Result<Response<GetStatusResponse>, Status> {
         Err(Status::unimplemented("not in this test"))
     }

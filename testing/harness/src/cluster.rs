@@ -52,6 +52,7 @@ pub struct StartOptions {
     pub region: &'static str,
     pub is_read_replica: bool,
     pub peers: Vec<String>,
+    pub algorithm_memory_bytes: Option<usize>,
 }
 
 /// Members by their numbers, which are their member ids too: the founders come first, the others join in order.
@@ -124,6 +125,7 @@ impl Cluster {
             region,
             is_read_replica: true,
             peers: vec![self.host(1).addresses.peer.to_string()],
+            ..StartOptions::default()
         };
         self.start(number).await;
         self.ready().await;
@@ -171,16 +173,21 @@ impl Cluster {
 
     pub fn config(&self, number: u64) -> Config {
         let place = &self.places[&number];
+        let of_pace = self
+            .pace
+            .config(&place.data_dir, &format!("member-{number}"), place.zone, &self.links);
         Config {
+            algorithm_memory_bytes: place
+                .options
+                .algorithm_memory_bytes
+                .unwrap_or(of_pace.algorithm_memory_bytes),
             volume: place.volume.clone(),
             clock: place.clock.clone(),
             reserve_bytes: RESERVE_BYTES,
             region: place.options.region.to_owned(),
             is_read_replica: place.options.is_read_replica,
             peers: place.options.peers.clone(),
-            ..self
-                .pace
-                .config(&place.data_dir, &format!("member-{number}"), place.zone, &self.links)
+            ..of_pace
         }
     }
 

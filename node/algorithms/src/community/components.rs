@@ -1,11 +1,19 @@
 //! Weakly connected components, by a union-find structure without locks (Anderson and Woll, 1991).
+//!
+//! Two relationships of each node usually connect most of the largest component. In an undirected graph, its nodes can then skip
+//! their other relationships, because the nodes outside it have those too (Sutton, Ben-Nun and Barak, 2018).
 
+use std::ops::Range;
 use std::sync::atomic::AtomicU32;
 use std::sync::atomic::Ordering::Relaxed;
 
 use super::Community;
 use crate::graph::{Adjacency, Shape};
 use crate::{Algorithm, Cancelled, Job, Node};
+
+const FIRST_RELATIONSHIPS: usize = 2;
+/// So many nodes are asked for their components, to find the largest one.
+const SAMPLED_NODES: usize = 64;
 
 /// A component has the number of its first node.
 pub struct WeakComponents {
@@ -25,18 +33,31 @@ impl Algorithm for WeakComponents {
 
     fn run(&self, graph: &Adjacency, job: &Job) -> Result<Vec<Community>, Cancelled> {
         let forest = Forest(graph.nodes().map(AtomicU32::new).collect());
-        let is_undirected = graph.shape().is_undirected;
-        job.begin_stage(0, 2);
-        job.fill(&mut vec![(); graph.node_count()], |worker, node| {
-            let mut root = forest.root(node);
-            graph.visit(node, |target, weight| {
-                if (target < node || !is_undirected) && self.threshold.is_none_or(|threshold| weight > threshold) {
-                    root = forest.unite(root, target);
-                }
-            });
+        let connect = |node, positions: Range<usize>| {
+            let is_kept = |position: &usize| {
+                self.threshold
+                    .is_none_or(|threshold| graph.weight(*position) > threshold)
+            };
+            let targets = positions.filter(is_kept).map(|position| graph.target(position));
+            targets.fold(node, |root, target| forest.unite(root, target));
+        };
+        let end_of_first = |node| graph.positions(node).start + graph.degree(node).min(FIRST_RELATIONSHIPS);
+        let all_nodes = &mut vec![(); graph.node_count()];
+        job.begin_stage(0, 3);
+        job.fill(all_nodes, |worker, node| {
+            connect(node, graph.positions(node).start..end_of_first(node));
+            worker.spend(4 * FIRST_RELATIONSHIPS)
+        })?;
+        let largest = forest.commonest_root().filter(|_| graph.shape().is_undirected);
+        job.begin_stage(1, 3);
+        job.fill(all_nodes, |worker, node| {
+            if largest.is_some_and(|largest| forest.root(node) == forest.root(largest)) {
+                return Ok(());
+            }
+            connect(node, end_of_first(node)..graph.positions(node).end);
             worker.spend(graph.degree(node))
         })?;
-        job.begin_stage(1, 2);
+        job.begin_stage(2, 3);
         let mut components = vec![0; graph.node_count()];
         job.fill(&mut components, |_, node| Ok(forest.root(node)))?;
         Ok(components)
@@ -44,6 +65,14 @@ impl Algorithm for WeakComponents {
 }
 
 impl Forest {
+    fn commonest_root(&self) -> Option<Node> {
+        let sample = (0..self.0.len()).step_by(self.0.len().div_ceil(SAMPLED_NODES).max(1));
+        let mut roots = Vec::from_iter(sample.map(|node| self.root(node as Node)));
+        roots.sort_unstable();
+        let equal = roots.chunk_by(|left, right| left == right);
+        equal.max_by_key(|equal| equal.len()).map(|equal| equal[0])
+    }
+
     /// Halves the path on its way.
     #[inline]
     fn root(&self, mut node: Node) -> Node {

@@ -9,6 +9,7 @@ mod level;
 mod louvain;
 mod modularity;
 mod refinement;
+mod silhouettes;
 mod strong_components;
 mod tally;
 mod triangles;
@@ -21,6 +22,7 @@ pub use self::label_propagation::{LabelPropagation, Labels};
 pub use self::louvain::{Hierarchy, Louvain};
 pub use self::modularity::Modularity;
 pub use self::refinement::Refinement;
+pub use self::silhouettes::Silhouettes;
 pub use self::strong_components::StrongComponents;
 pub use self::triangles::{TriangleCount, clustering_coefficient};
 

@@ -25,6 +25,8 @@ pub struct Node2Vec<'a> {
     /// The learning rate falls evenly from the first of these to the second.
     pub learning_rates: [f32; 2],
     pub iterations: usize,
+    /// The initial values lie between -0.5 and 0.5, multiplied by this.
+    pub initial_scale: f32,
 }
 
 pub struct Learned {
@@ -65,7 +67,7 @@ impl Algorithm for Node2Vec<'_> {
             let mut walk = vec![0; self.walks.length.max(1)];
             let frequencies = self.count_frequencies(worker, &walker, &mut walk, graph.node_count())?;
             let mut random = random(!self.walks.seed, 0);
-            let mut model = Model::new(worker, graph.node_count(), self.dimensions, &mut random)?;
+            let mut model = Model::new(worker, graph.node_count(), self, &mut random)?;
             let mut losses = Vec::new();
             let total = self.iterations * walker.count();
             for iteration in 0..self.iterations {
@@ -150,11 +152,12 @@ impl Node2Vec<'_> {
 }
 
 impl Model {
-    fn new(worker: &mut Worker, nodes: usize, dimensions: usize, random: &mut impl Rng) -> Result<Self, Cancelled> {
+    fn new(worker: &mut Worker, nodes: usize, options: &Node2Vec, random: &mut impl Rng) -> Result<Self, Cancelled> {
+        let dimensions = options.dimensions;
         let mut embeddings = vec![0.0; nodes * dimensions];
         for value in &mut embeddings {
             worker.spend(0)?;
-            *value = (random.random::<f32>() - 0.5) / dimensions as f32;
+            *value = (random.random::<f32>() - 0.5) * options.initial_scale;
         }
         Ok(Model {
             dimensions,

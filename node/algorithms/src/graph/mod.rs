@@ -116,7 +116,7 @@ impl Adjacency {
     }
 
     /// Returns each of a node's targets once.
-    pub(crate) fn distinct_targets(&self, node: Node) -> impl Iterator<Item = Node> {
+    pub fn distinct_targets(&self, node: Node) -> impl Iterator<Item = Node> {
         self.targets(node)
             .chunk_by(|left, right| left == right)
             .map(|equal| equal[0])

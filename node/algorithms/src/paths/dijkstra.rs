@@ -116,6 +116,11 @@ impl PathTree {
         Ok(())
     }
 
+    /// The node must have been reached.
+    pub fn cost_to(&self, node: Node) -> f64 {
+        self.costs[node as usize]
+    }
+
     pub fn path_to(&self, target: Node) -> Option<Path> {
         if !self.is_reached.contains(target as usize) {
             return None;

@@ -28,6 +28,10 @@ pub struct NearestNeighbours<'a> {
     pub delta_threshold: f64,
     /// Each round also compares a node with so many random nodes.
     pub random_joins: usize,
+    /// For each neighbour of a node, a round visits up to twice so many of the nodes whose neighbour it is. This is at most 1.
+    pub sample_rate: f64,
+    /// A node is first compared with the targets of its relationships too, and not only with random nodes.
+    pub starts_from_relationships: bool,
     pub filters: Filters<'a>,
     pub seed: u64,
 }
@@ -41,6 +45,7 @@ pub struct Nearest {
 
 struct Search<'a> {
     options: &'a NearestNeighbours<'a>,
+    graph: &'a Adjacency,
     features: Vec<Prepared<'a>>,
     nodes: usize,
     targets: Vec<Node>,
@@ -58,17 +63,19 @@ impl Algorithm for NearestNeighbours<'_> {
     type Output = Nearest;
 
     fn memory(&self, shape: Shape, threads: usize) -> usize {
-        let tables = SimilarNodes::bytes(shape.nodes, self.k.max(LEAST_WIDTH)).saturating_mul(2);
+        let width = SimilarNodes::width(shape.nodes, self.k.max(LEAST_WIDTH));
+        let links = (size_of::<Link>() * shape.nodes).saturating_mul(width + self.backward_links(width));
+        let tables = SimilarNodes::bytes(shape.nodes, width).saturating_add(links);
         tables.saturating_add(shape.nodes * (12 + 8 * self.features.len() + 4 * threads))
     }
 
-    /// The relationships are not used.
     fn run(&self, graph: &Adjacency, job: &Job) -> Result<Nearest, Cancelled> {
         let nodes = graph.node_count();
         let mut targets = Vec::from_iter(graph.nodes());
         targets.retain(|node| self.filters.is_target(*node));
         let mut search = Search {
             options: self,
+            graph,
             features: Vec::new(),
             nodes,
             targets,
@@ -100,6 +107,12 @@ impl Algorithm for NearestNeighbours<'_> {
             },
         )?;
         Ok(nearest)
+    }
+}
+
+impl NearestNeighbours<'_> {
+    fn backward_links(&self, width: usize) -> usize {
+        (2.0 * self.sample_rate * width as f64).ceil() as usize
     }
 }
 
@@ -149,7 +162,7 @@ impl Search<'_> {
             comparisons: 0,
         };
         let width = nearest.similar.width;
-        let mut links = Links::new(self.nodes, width);
+        let mut links = Links::new(self.nodes, width, options.backward_links(width));
         for round in 0..=options.max_iterations {
             job.begin_stage(round, options.max_iterations + 1);
             let new_counts = || Counts {
@@ -202,7 +215,10 @@ impl Search<'_> {
                 .map(|second| second.node)
                 .chain(first.is_new.then_some(first.node))
         };
-        for other in links.of(node).flat_map(of_neighbour).chain(drawn) {
+        let is_start = round == 0 && self.options.starts_from_relationships;
+        let related = if is_start { self.graph.targets(node) } else { &[] };
+        let related = related.iter().copied().filter(|other| filters.is_target(*other));
+        for other in links.of(node).flat_map(of_neighbour).chain(related).chain(drawn) {
             if std::mem::replace(&mut counts.compared_with[other as usize], node) != node {
                 counts.comparisons += 1;
                 counts.replacements += usize::from(self.compare(worker, node, other, row)?);
@@ -218,10 +234,11 @@ struct Link {
     is_new: bool,
 }
 
-/// Each node has its neighbours, and as many of the targets whose neighbour it is.
+/// The row of a node has its neighbours, and then some of the targets whose neighbour it is.
 struct Links {
     rows: Vec<Link>,
-    width: usize,
+    forward: usize,
+    backward: usize,
 }
 
 impl Links {
@@ -230,15 +247,17 @@ impl Links {
         is_new: false,
     };
 
-    fn new(nodes: usize, width: usize) -> Self {
+    fn new(nodes: usize, forward: usize, backward: usize) -> Self {
         Links {
-            rows: vec![Self::NONE; 2 * nodes * width],
-            width,
+            rows: vec![Self::NONE; nodes * (forward + backward)],
+            forward,
+            backward,
         }
     }
 
     fn of(&self, node: Node) -> impl Iterator<Item = Link> {
-        let row = &self.rows[2 * node as usize * self.width..][..2 * self.width];
+        let width = self.forward + self.backward;
+        let row = &self.rows[node as usize * width..][..width];
         row.iter().copied().filter(|link| link.node != NO_NODE)
     }
 
@@ -250,13 +269,13 @@ impl Links {
         options: &NearestNeighbours,
         round: usize,
     ) -> Result<(), Cancelled> {
-        let width = self.width;
-        let nodes = self.rows.len() / (2 * width);
+        let width = self.forward + self.backward;
+        let nodes = self.rows.len() / width;
         let mut random = random(!options.seed, round as u64);
         let mut incoming = vec![0_u32; nodes];
         self.rows.fill(Self::NONE);
         for node in 0..nodes as Node {
-            worker.spend(8 * width)?;
+            worker.spend(4 * width)?;
             for (position, entry) in similar
                 .row(node)
                 .iter()
@@ -267,17 +286,17 @@ impl Links {
                     node,
                     is_new: entry.is_new,
                 };
-                self.rows[2 * node as usize * width + position] = link(entry.node);
+                self.rows[node as usize * width + position] = link(entry.node);
                 if options.filters.is_target(node) {
                     let seen = incoming[entry.node as usize] as usize;
                     incoming[entry.node as usize] += 1;
-                    let place = if seen < width {
+                    let place = if seen < self.backward {
                         seen
                     } else {
                         random.random_range(0..=seen)
                     };
-                    if place < width {
-                        self.rows[(2 * entry.node as usize + 1) * width + place] = link(node);
+                    if place < self.backward {
+                        self.rows[entry.node as usize * width + self.forward + place] = link(node);
                     }
                 }
             }

@@ -33,7 +33,7 @@ pub struct SimilarNodes {
 }
 
 impl Filters<'_> {
-    pub(super) fn is_source(&self, node: Node) -> bool {
+    pub fn is_source(&self, node: Node) -> bool {
         self.sources.is_none_or(|sources| sources.contains(node as usize))
     }
 

@@ -6,7 +6,8 @@ use std::sync::atomic::Ordering::SeqCst;
 use fixedbitset::FixedBitSet;
 use kotoba_algorithms::centrality::{Betweenness, Closeness, Degree, Eigenvector, PageRank};
 use kotoba_algorithms::community::{
-    Cores, CutSearch, LabelPropagation, Louvain, Modularity, StrongComponents, TriangleCount, WeakComponents,
+    Cores, CutSearch, LabelPropagation, Louvain, Modularity, Silhouettes, StrongComponents, TriangleCount,
+    WeakComponents,
 };
 use kotoba_algorithms::graph::{Adjacency, Orientation, Selection};
 use kotoba_algorithms::paths::{Dijkstra, Order, SpanningTree, Traversal, Yen};
@@ -118,6 +119,12 @@ fn check_those_without_nodes_in_options(graph: &Adjacency) {
     check(graph, usual::NODE2VEC, |learned| learned.embeddings);
     let values = &random_values(2 * graph.node_count());
     check(graph, usual::k_means(values), |clusters| clusters.members);
+    let silhouettes = Silhouettes {
+        values,
+        dimensions: 2,
+        clusters: &Vec::from_iter(graph.nodes().map(|node| node % 3)),
+    };
+    check(graph, silhouettes, |silhouettes| silhouettes);
     let features = [Feature::Vector {
         values,
         dimensions: 2,

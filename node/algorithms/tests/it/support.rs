@@ -134,6 +134,7 @@ pub mod usual {
         positive_sampling_factor: 0.001,
         learning_rates: [0.025, 0.0001],
         iterations: 1,
+        initial_scale: 1.0 / 16.0,
     };
 
     pub fn k_means(values: &[f32]) -> KMeans<'_> {
@@ -157,6 +158,8 @@ pub mod usual {
             max_iterations: 100,
             delta_threshold: 0.001,
             random_joins: 10,
+            sample_rate: 0.5,
+            starts_from_relationships: false,
             filters: Filters::default(),
             seed: 1,
         }

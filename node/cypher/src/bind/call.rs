@@ -158,6 +158,7 @@ impl<'a> Binder<'a> {
             None => {
                 self.is_check |= builtin.name == "kotoba.checkIndexes" || builtin.name == "kotoba.checkConstraints";
                 self.calls_batches |= builtin.name.starts_with("apoc.periodic.");
+                self.calls_batches |= builtin.is_job() && builtin.mode == Mode::Write;
                 self.reads |= matches!(builtin.mode, Mode::Read | Mode::Write);
                 self.updates += usize::from(matches!(builtin.mode, Mode::Write | Mode::Schema));
                 let depth = self.nesting.map_or(0, |nesting| nesting.depth);

@@ -6,7 +6,7 @@ use std::mem;
 use super::Binder;
 use super::expression::Typed;
 use super::scope::{Scope, Type, Variable};
-use crate::builtin::{AGGREGATES_OF_APOC, Builtin, Mode};
+use crate::builtin::{Builtin, Mode};
 use crate::datum::{Datum, Kinds};
 use crate::error::{Error, Result, quoted};
 use crate::function::{AS_INTEGER, Aggregation, Function, RecordPart};
@@ -28,9 +28,7 @@ impl<'a> Binder<'a> {
                 this.arguments(name, takes, takes.len(), arguments, at)
             });
         }
-        if name.starts_with(AGGREGATES_OF_APOC)
-            && let Some(builtin) = Builtin::function(name)
-        {
+        if let Some(builtin) = Builtin::aggregate(name) {
             return self.builtin(builtin, is_distinct, arguments, at);
         }
         if is_distinct {
@@ -96,6 +94,13 @@ impl<'a> Binder<'a> {
             this.add_defaults(builtin, &mut bound).map(|()| bound)
         };
         let value = match builtin.body.map(super::bodies::expression) {
+            None if builtin.mode == Mode::Aggregate => {
+                if is_distinct {
+                    let message = "gds.graph.project() does not take DISTINCT: put WITH DISTINCT before it";
+                    return Err(Error::syntax(at.0, "InvalidAggregation", message));
+                }
+                self.aggregate(Aggregation::Projection, false, at, bind_arguments)?.0
+            }
             None => {
                 let function = native_function(builtin.name).expect("the caller has looked for its code");
                 Expr::Function(function, bind_arguments(self)?)

@@ -1,18 +1,16 @@
 //! The catalogue of all functions and procedures. `SHOW` and the reference manual are made from it.
 //!
-//! It is read from the `.cypher` files here and in `run/apoc`, whose format `entry.rs` describes. An entry that has a body
+//! It is read from the `.cypher` files here, in `run/apoc` and in `run/gds`, whose format `entry.rs` describes. An entry that has a body
 //! in Cypher is bound in the place of its call. The code of the other entries is found by their names.
 
 mod entry;
+mod gds;
 
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::LazyLock;
 
 use crate::datum::Kinds;
-
-/// The names of APOC's aggregating functions begin like this.
-pub const AGGREGATES_OF_APOC: &str = "apoc.agg.";
 
 const FILES: &[&str] = &[
     include_str!("functions.cypher"),
@@ -35,6 +33,9 @@ const FILES: &[&str] = &[
     include_str!("../run/apoc/schema.cypher"),
     include_str!("../run/apoc/text.cypher"),
     include_str!("../run/apoc/util.cypher"),
+    include_str!("../run/gds/older.cypher"),
+    include_str!("../run/gds/projections.cypher"),
+    include_str!("../run/gds/utilities.cypher"),
 ];
 
 pub struct Builtin {
@@ -65,7 +66,7 @@ pub struct Field {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mode {
     Function,
-    /// The body is an expression over `rows`, which is a list of the arguments of each row.
+    /// The body is an expression over `rows`, which is a list of the arguments of each row. `gds.graph.project` has no body.
     Aggregate,
     /// The procedure does not use the graph.
     Default,
@@ -84,7 +85,7 @@ struct Catalogue {
 
 static CATALOGUE: LazyLock<Catalogue> = LazyLock::new(|| {
     let mut catalogue = Catalogue::default();
-    for builtin in FILES.iter().copied().flat_map(entry::read_all) {
+    for builtin in FILES.iter().copied().flat_map(entry::read_all).chain(gds::algorithms()) {
         let table = match builtin.mode {
             Mode::Function | Mode::Aggregate => &mut catalogue.functions,
             _ => &mut catalogue.procedures,
@@ -94,13 +95,29 @@ static CATALOGUE: LazyLock<Catalogue> = LazyLock::new(|| {
     catalogue
 });
 
+fn find(table: &'static BTreeMap<String, Builtin>, name: &str) -> Option<&'static Builtin> {
+    let name = name.to_lowercase();
+    table.get(&name).or_else(|| table.get(&gds::present_name(&name)?))
+}
+
 impl Builtin {
     pub fn function(name: &str) -> Option<&'static Builtin> {
-        CATALOGUE.functions.get(&name.to_lowercase())
+        find(&CATALOGUE.functions, name)
     }
 
     pub fn procedure(name: &str) -> Option<&'static Builtin> {
-        CATALOGUE.procedures.get(&name.to_lowercase())
+        find(&CATALOGUE.procedures, name)
+    }
+
+    /// Returns an aggregating function of APOC or of the graph algorithms. Those of the language have names without dots.
+    pub fn aggregate(name: &str) -> Option<&'static Builtin> {
+        let function = name.contains('.').then(|| Builtin::function(name));
+        function.flatten().filter(|function| function.mode == Mode::Aggregate)
+    }
+
+    /// Returns whether the procedure runs on the member that holds the projections.
+    pub fn is_job(&self) -> bool {
+        self.body.is_none() && (self.name.starts_with(gds::PREFIX) || self.name == "kotoba.projectedProperty")
     }
 
     pub fn functions() -> impl Iterator<Item = &'static Builtin> {
@@ -161,6 +178,8 @@ mod tests {
         let missing = with_arguments
             .map(|builtin| builtin.name)
             .filter(|name| !name.starts_with("kotoba.") && !exempt.contains(name))
+            // The cases in `oracle/algorithms` compare these with another server.
+            .filter(|name| !name.starts_with(gds::PREFIX))
             .filter(|name| !cases.contains(&format!("@{name}(")));
         assert_eq!(Vec::from_iter(missing), [""; 0], "these need a line with :vary");
     }

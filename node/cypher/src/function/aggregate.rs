@@ -21,6 +21,8 @@ pub enum Aggregation {
     PopulationDeviation,
     ContinuousPercentile,
     DiscretePercentile,
+    /// This is `gds.graph.project`. Its rows go to a job instead of an accumulator.
+    Projection,
 }
 
 pub const NAMED: [(&str, Aggregation); 10] = [
@@ -51,6 +53,7 @@ impl Aggregation {
             Aggregation::Sum | Aggregation::Average => (&[SUMMABLE], SUMMABLE),
             Aggregation::Min | Aggregation::Max => (&[Kinds::ANY], Kinds::ANY),
             Aggregation::Collect => (&[Kinds::ANY], Kinds::LIST),
+            Aggregation::Projection => (&[Kinds::ANY], Kinds::MAP),
             Aggregation::SampleDeviation | Aggregation::PopulationDeviation => (&[Kinds::NUMBER], Kinds::FLOAT),
             Aggregation::ContinuousPercentile | Aggregation::DiscretePercentile => (&[Kinds::NUMBER; 2], Kinds::NUMBER),
         }
@@ -74,6 +77,14 @@ impl Accumulator {
     /// Counts a row for `count(*)`.
     pub fn count_row(&mut self) {
         self.count += 1;
+    }
+
+    /// Returns an accumulator whose result is known.
+    pub fn of_result(value: Datum) -> Self {
+        Accumulator {
+            value,
+            ..Accumulator::default()
+        }
     }
 
     /// Takes the arguments of one row; gives how many bytes it holds more.
@@ -180,7 +191,7 @@ impl Accumulator {
         Ok(match aggregation {
             Aggregation::Count => Datum::Integer(self.count),
             Aggregation::Sum if self.count == 0 => Datum::Integer(0),
-            Aggregation::Sum | Aggregation::Min | Aggregation::Max => self.value,
+            Aggregation::Sum | Aggregation::Min | Aggregation::Max | Aggregation::Projection => self.value,
             Aggregation::Average => calculate(Arithmetic::Divide, &self.value, &Datum::Integer(self.count))?,
             Aggregation::Collect => self.values.into(),
             Aggregation::SampleDeviation => self.deviation(self.count - 1),

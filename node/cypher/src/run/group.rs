@@ -1,5 +1,7 @@
 //! Aggregation and DISTINCT, by hash tables. Groups come out in the order in which they were met.
 
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 use std::mem;
 
 use hashbrown::HashTable;
@@ -7,6 +9,7 @@ use hashbrown::HashTable;
 use super::batch::{Batch, Position, Vector};
 use super::context::{Context, MAX_BATCH_ROWS};
 use super::evaluate::{Evaluator, Values};
+use super::gds::Projector;
 use crate::datum::{Datum, hash_of};
 use crate::error::Result;
 use crate::function::{Accumulator, Aggregation};
@@ -35,6 +38,8 @@ pub struct Groups<'a> {
     keys: Keys,
     /// For each aggregate, the accumulators of all groups.
     accumulators: Vec<Vec<Accumulator>>,
+    /// The projections that are being built, by the positions of their aggregates and by their groups.
+    projectors: BTreeMap<(usize, usize), Projector<'a>>,
     charge: Charge,
 }
 
@@ -136,6 +141,7 @@ impl<'a> Groups<'a> {
             callers,
             keys,
             accumulators: grouping.aggregates.iter().map(|_| Vec::new()).collect(),
+            projectors: BTreeMap::new(),
             charge: context.meter.open(),
         }
     }
@@ -154,13 +160,18 @@ impl<'a> Groups<'a> {
             self.keys.number(context, batch, &keys).await?
         };
         self.add_accumulators()?;
-        for (aggregate, accumulators) in grouping.aggregates.iter().zip(&mut self.accumulators) {
+        for (position, (aggregate, accumulators)) in grouping.aggregates.iter().zip(&mut self.accumulators).enumerate()
+        {
             if counts_rows(aggregate, batch) {
                 groups.iter().for_each(|group| accumulators[*group].count_row());
                 context.work(1 + groups.len() / 32).await;
                 continue;
             }
             let arguments = evaluator.all_values(&aggregate.arguments, &rows).await?;
+            if aggregate.aggregation == Aggregation::Projection {
+                Box::pin(project(context, &mut self.projectors, position, &groups, &arguments)).await?;
+                continue;
+            }
             let mut work = context.tally();
             let mut bytes = 0;
             for (row, group) in groups.iter().enumerate() {
@@ -196,6 +207,9 @@ impl<'a> Groups<'a> {
             ..
         } = mem::replace(&mut self.keys, Keys::new(context, 0));
         let mut accumulators = mem::take(&mut self.accumulators);
+        for ((position, group), projector) in mem::take(&mut self.projectors) {
+            accumulators[position][group] = Accumulator::of_result(Box::pin(projector.finish()).await?);
+        }
         self.charge.set(0)?;
         let mut batches = Vec::new();
         for (number, origins) in origins.chunks(MAX_BATCH_ROWS).enumerate() {
@@ -226,6 +240,25 @@ impl<'a> Groups<'a> {
         }
         self.charge.set(0).map(|()| batches)
     }
+}
+
+/// Gives each row to the projector of its group. `position` is that of the aggregate.
+async fn project<'a>(
+    context: &'a Context,
+    projectors: &mut BTreeMap<(usize, usize), Projector<'a>>,
+    position: usize,
+    groups: &[usize],
+    arguments: &[Values],
+) -> Result<()> {
+    for (row, group) in groups.iter().enumerate() {
+        let argument = |index: usize| arguments[index].get(row);
+        let projector = match projectors.entry((position, *group)) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            Entry::Vacant(entry) => entry.insert(Projector::start(context, argument(0), argument(4)).await?),
+        };
+        projector.add(argument(1), argument(2), argument(3)).await?;
+    }
+    Ok(())
 }
 
 /// Returns whether an aggregate counts every row of a batch. Packed edges are never null.

@@ -16,6 +16,7 @@ mod edge_pattern;
 mod evaluate;
 mod expand;
 mod fetch;
+mod gds;
 mod group;
 mod join;
 mod local;

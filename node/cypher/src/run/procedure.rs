@@ -27,6 +27,8 @@ pub struct Invocation<'a> {
     pub arguments: Vec<Datum>,
     /// The number of statements in strings that enclose the call.
     pub depth: usize,
+    /// The positions of the outputs that are used, with their columns.
+    used: &'a [(usize, Column)],
     output: Arc<Mutex<Output>>,
 }
 
@@ -65,6 +67,13 @@ impl Invocation<'_> {
             self.give(row).await?;
         }
         Ok(())
+    }
+
+    /// Returns the names of the outputs that the statement yields.
+    pub fn used_outputs(&self) -> impl Iterator<Item = &str> {
+        self.used
+            .iter()
+            .map(|(position, _)| self.builtin.outputs[*position].name.as_str())
     }
 
     /// Returns an argument that has to be a string.
@@ -106,6 +115,7 @@ impl<'a> Running<'a> {
             builtin,
             arguments,
             depth,
+            used: outputs,
             output: output.clone(),
         };
         let body = async move {

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use kotoba_graph::change::Selectors;
 use kotoba_graph::value::{Properties, Value};
+use kotoba_projections::{Call, Page, Row};
 
 use super::context::{Context, lock};
 use super::join::until;
@@ -63,6 +64,13 @@ pub enum Request {
     StatementStatistics {
         resets: bool,
     },
+    /// Start a job on the member that holds the projections. The reply is [`Reply::Job`].
+    StartJob(Box<Call>),
+    /// Give rows to a job if it has asked for them, and wait for its next page. The reply is [`Reply::Job`].
+    ContinueJob {
+        job: Handle,
+        rows: Option<Vec<Row>>,
+    },
 }
 
 #[derive(Debug)]
@@ -102,6 +110,11 @@ pub enum Reply {
     Text(String),
     /// The time since the statement began.
     Elapsed(Duration),
+    /// There is no page while the job works, and no job after its last page. Dropping the job cancels it.
+    Job {
+        job: Option<Handle>,
+        page: Option<Page>,
+    },
 }
 
 impl Reply {

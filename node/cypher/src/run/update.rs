@@ -345,6 +345,24 @@ pub async fn set_property(context: &Context, entity: &Entity, key: &str, value: 
     write(context, entity, Some(before), after).await
 }
 
+/// Adds labels and properties to a node that has this record. It does not count them.
+pub async fn extend_node(
+    context: &Context,
+    id: EntityId,
+    record: Bytes,
+    mut labels: BTreeSet<String>,
+    mut properties: Properties,
+) -> Result<()> {
+    let node = Entity::Node(id);
+    let before = node.decode(&record)?;
+    labels.extend(before.labels.iter().map(|label| (*label).to_owned()));
+    for (key, value) in before.properties.iter() {
+        properties.entry((*key).to_owned()).or_insert_with(|| value.into());
+    }
+    let after = node.encode(labels, properties)?;
+    write(context, &node, Some(record), after).await
+}
+
 async fn assigned_values(context: &Context, change: &Change, row: &mut Row) -> Result<Properties> {
     match change {
         Change::Entries(entries) => {

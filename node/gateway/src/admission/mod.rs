@@ -46,6 +46,8 @@ pub struct Admission {
     pub long_queries: Arc<Budget>,
     /// The number of other queries that run.
     pub short_queries: Arc<Budget>,
+    /// Bytes of the projections and the jobs of the graph algorithms. Nothing queues for them.
+    pub algorithms: Arc<Budget>,
     /// Long queries take turns on half of the processors, a step at a time; that also bounds what they ask of other members.
     pub(crate) steps: Semaphore,
     /// The number of permits of `steps`.
@@ -58,7 +60,7 @@ pub struct Admission {
 
 impl Admission {
     /// Shares out the memory that the caches leave. Two fifths of it stay for replication, memtables and connections.
-    pub fn new(memory_bytes: usize, processors: usize, request_timeout: Duration) -> Self {
+    pub fn new(memory_bytes: usize, algorithm_bytes: usize, processors: usize, request_timeout: Duration) -> Self {
         // A request that has queued has most of its time left to run.
         let max_wait = (request_timeout / 3).min(Duration::from_secs(10));
         let budget = |name, capacity, max_queued, refusal| {
@@ -95,6 +97,12 @@ impl Admission {
                 MAX_QUEUED_SHORT,
                 "queries: run fewer at once, or spread them over the members",
             ),
+            algorithms: budget(
+                "algorithms",
+                algorithm_bytes,
+                0,
+                "graph algorithms: drop projections, or raise algorithms.memory_mib",
+            ),
             steps: Semaphore::new(processors.div_ceil(2)),
             parallel_steps: processors.div_ceil(2),
             transactions: budget("transactions", MAX_OPEN_TRANSACTIONS, 0, "open transactions"),
@@ -113,8 +121,14 @@ impl Admission {
         })
     }
 
-    pub fn budgets(&self) -> [&Budget; 4] {
-        [&self.buffers, &self.requests, &self.long_queries, &self.short_queries]
+    pub fn budgets(&self) -> [&Budget; 5] {
+        [
+            &self.buffers,
+            &self.requests,
+            &self.long_queries,
+            &self.short_queries,
+            &self.algorithms,
+        ]
     }
 }
 

@@ -11,6 +11,7 @@ mod import;
 mod listing;
 mod memory;
 mod notifications;
+mod projections;
 mod read_set;
 mod session;
 mod statements;
@@ -30,6 +31,7 @@ use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::Actions;
 pub(crate) use notifications::KnownNames;
 pub use notifications::Notification;
+pub(crate) use projections::Hosting;
 pub use session::Session;
 pub(crate) use statements::Statements;
 

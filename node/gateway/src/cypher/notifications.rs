@@ -157,7 +157,7 @@ impl Gateway {
 
     /// Adds the names that a statement returns to the known ones. Returns whether those were all of its rows.
     async fn list_names(self: &Arc<Self>, client: ClientId, what: Mentioned, text: &str) -> bool {
-        let Ok(rows) = read_alone(self, client, text, Default::default(), MAX_NAMES).await else {
+        let Ok(rows) = read_alone(self, client, text, Default::default(), None, MAX_NAMES).await else {
             return false;
         };
         let is_complete = rows.len() < MAX_NAMES;

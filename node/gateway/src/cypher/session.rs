@@ -273,6 +273,7 @@ impl Session {
                 was_short,
                 usage: Some(usage),
                 lacked_memory: AtomicBool::new(false),
+                is_unrepeatable: AtomicBool::new(false),
             });
             self.has_writes |= statement.plan.writes;
             self.was_outdated = false;
@@ -347,7 +348,9 @@ impl Session {
             true => self.write_and_commit().await,
             false if statement.plan.has_batches => {
                 let limit = self.gateway.query_limits.memory_bytes / 2;
-                self.run_until_held(limit).await.map_err(retry::partly_committed)
+                self.run_until_held(limit)
+                    .await
+                    .map_err(|failure| retry::partly_committed(&statement, failure))
             }
             false if statement.plan.writes => {
                 self.run_until_held(HELD_BACK_BYTES.min(self.gateway.query_limits.memory_bytes / 4))
@@ -363,6 +366,7 @@ impl Session {
         let is_outdated = self.options.is_read_only
             && produced.as_ref().is_err_and(|failure| failure.code == code::OUTDATED)
             && !mem::replace(&mut self.was_outdated, true);
+        let can_repeat = can_repeat && !statement.is_unrepeatable.load(Ordering::Relaxed);
         if produced.is_err() && can_repeat && (lacked_memory() || is_outdated) {
             self.options.timeout = self
                 .options

@@ -40,6 +40,7 @@ impl Gateway {
             if std::mem::replace(&mut closed_at, revision) != revision {
                 self.close_dropped_databases();
             }
+            self.release_projections();
             match self.step_databases(&catalogue, &mut deletions).await {
                 Ok(()) if !deletions.is_empty() => {}
                 Ok(()) => {

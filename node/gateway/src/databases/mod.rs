@@ -104,6 +104,7 @@ impl Gateway {
                 admission: self.admission.clone(),
                 contention: self.contention.clone(),
                 activities: self.activities.clone(),
+                projections: self.projections.clone(),
                 sources: self.sources.clone(),
                 status: self.status.clone(),
             })

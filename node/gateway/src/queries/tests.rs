@@ -168,7 +168,7 @@ async fn answer_as_long(
     ask: QueryRequest,
     parts: Parts<RowBatch>,
 ) {
-    let admission = Admission::new(usize::MAX, 1, AMPLE);
+    let admission = Admission::new(usize::MAX, 0, 1, AMPLE);
     let mut running = RunningQuery {
         snapshots,
         limits,

@@ -155,6 +155,7 @@ impl Catalogue {
                 self.has_blocks = true;
                 Ok(Answer::Done)
             }
+            Command::ChooseProjectionHost(host) => self.choose_projection_host(*host),
             Command::Database(command) => self.change_databases(command),
             Command::AllowWrites => {
                 self.read_only_since = None;

@@ -12,6 +12,7 @@ use super::diverged::Diverged;
 use super::growth::Growth;
 use super::holds::Hold;
 use super::level::StoredSchema;
+use super::projection_host::ProjectionHost;
 use super::replay::Replay;
 use super::restore::Restore;
 use super::rows;
@@ -269,6 +270,7 @@ pub struct Catalogue {
     /// All state files hold blocks, whose checksums cover every pair. Only then may records omit their content ids.
     pub has_blocks: bool,
     pub databases: Databases,
+    pub projection_host: Option<ProjectionHost>,
     /// This is derived from `growth` and `partitions`, and is not stored. Use [`Catalogue::layout`].
     pub grown_layout: Option<Layout>,
 }

@@ -14,6 +14,7 @@ use super::growth::GrowthCommand;
 use super::holds::Hold;
 use super::level::StoredSchema;
 use super::plan::{PlanKind, WantedPlacement};
+use super::projection_host::ProjectionHost;
 use super::replay::Replay;
 use super::restore::{RestorePhase, RestoredBackup};
 use super::scale::{ReplicationFactor, Scale};
@@ -252,6 +253,8 @@ pub enum Command {
     NoteBlocks,
     /// It is sent only from format level 3.
     Database(DatabaseCommand),
+    /// It is sent only from format level 3.
+    ChooseProjectionHost(ProjectionHost),
 }
 
 /// The leader of a group, as its own members tell.

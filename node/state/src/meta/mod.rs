@@ -25,6 +25,7 @@ mod leaving;
 mod level;
 mod moves;
 mod plan;
+mod projection_host;
 mod read_replicas;
 mod regions;
 mod replay;
@@ -60,9 +61,11 @@ pub use level::{
     LEVEL_OF_FENCED_DROPS, LEVEL_OF_FETCHES, LEVEL_OF_FRAGMENTS, LEVEL_OF_GATHERED_LEADERS, LEVEL_OF_IMPORTED_USERS,
     LEVEL_OF_INDEXES, LEVEL_OF_LANGUAGES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_LARGE_TRANSACTIONS, LEVEL_OF_LATCHED_KEYS,
     LEVEL_OF_LOCAL_READS, LEVEL_OF_LOCKS, LEVEL_OF_NAMED_TRANSFERS, LEVEL_OF_ONE_PARTITION, LEVEL_OF_PACKED_LISTS,
-    LEVEL_OF_REGIONS, LEVEL_OF_SCALING, LEVEL_OF_SCHEMA_HISTORY, LEVEL_OF_SUBSTRINGS, LEVEL_OF_SUMMARIES, StoredSchema,
+    LEVEL_OF_PROJECTIONS, LEVEL_OF_REGIONS, LEVEL_OF_SCALING, LEVEL_OF_SCHEMA_HISTORY, LEVEL_OF_SUBSTRINGS,
+    LEVEL_OF_SUMMARIES, StoredSchema,
 };
 pub use plan::{PlacementInput, PlanKind, WantedPlacement};
+pub use projection_host::ProjectionHost;
 pub use regions::{check_region_name, region_of_zone};
 pub use replay::{Replay, ReplayState, SEQUENCE_GAP};
 pub use restore::{FIRST_LOAD, Restore, RestorePhase, RestoredBackup};

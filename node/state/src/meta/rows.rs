@@ -33,6 +33,7 @@ const GROWTH: &[u8] = b"y";
 const GATHERS_LEADERS: &[u8] = b"z";
 /// All lower-case letters are taken, some of them by the events and the timeline.
 const HAS_BLOCKS: &[u8] = b"B";
+const PROJECTION_HOST: &[u8] = b"P";
 const ROLES: &[u8] = b"R";
 const ISSUERS: &[u8] = b"I";
 const DATABASE_COUNTERS: &[u8] = b"C";
@@ -66,6 +67,7 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
             rows: all(view, DATABASES)?,
             counters: single(view, DATABASE_COUNTERS)?.unwrap_or_default(),
         },
+        projection_host: single(view, PROJECTION_HOST)?,
         grown_layout: None,
         members: all(view, MEMBERS)?,
         partitions: all(view, PARTITIONS)?,
@@ -148,6 +150,7 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
     save_single(store, READ_ONLY, &before.read_only_since, &after.read_only_since)?;
     save_single(store, RESTORE, &before.restore, &after.restore)?;
     save_single(store, GROWTH, &before.growth, &after.growth)?;
+    save_single(store, PROJECTION_HOST, &before.projection_host, &after.projection_host)?;
     save_single(store, SCALE, &before.scale, &after.scale)?;
     save_all(store, MEMBERS, &before.members, &after.members, |id| id.0)?;
     save_all(store, PARTITIONS, &before.partitions, &after.partitions, |id| {

@@ -346,3 +346,55 @@ fn a_backup_with_users_restores_their_roles_and_home_databases() {
         );
     });
 }
+
+#[test]
+fn a_projection_belongs_to_its_user_and_only_writing_it_back_needs_the_right_to_write() {
+    run(async {
+        let (secured, mut admin) = tenants().await;
+        add_user(&mut admin, "analyst", &[ACCESS, MATCH]);
+        add_user(&mut admin, "editor", &[ACCESS, MATCH, WRITE]);
+        let [analyst, editor] = &mut ["analyst", "editor"].map(|name| log_in(&secured, name));
+        let project = "CALL gds.graph.project('g', 'Item', 'NEXT') YIELD nodeCount";
+        let write = "CALL gds.wcc.write('g', {writeProperty: 'c'}) YIELD nodePropertiesWritten";
+        let list = "CALL gds.graph.list() YIELD graphName";
+        run_in(&mut admin, FOREIGN, &[project]);
+        run_in(
+            analyst,
+            "shop",
+            &[project, "CALL gds.wcc.mutate('g', {mutateProperty: 'c'})"],
+        );
+        assert_eq!(query_in(analyst, "shop", write), "Forbidden");
+        for statement in [
+            project,
+            list,
+            "CALL gds.listProgress()",
+            "RETURN gds.graph.project('x', 1, 2)",
+        ] {
+            assert_eq!(query_in(analyst, FOREIGN, statement), "Forbidden", "{statement}");
+        }
+
+        assert_eq!(query_in(editor, "shop", list), "");
+        for statement in [
+            write,
+            "CALL gds.wcc.stream('g', {username: 'analyst'})",
+            "CALL gds.graph.drop('g', true, 'shop', 'analyst')",
+            "CALL gds.graph.drop('g', true, 'hush')",
+        ] {
+            assert_eq!(
+                query_in(editor, "shop", statement),
+                "ProcedureCallFailed",
+                "{statement}"
+            );
+        }
+        let stats = "CALL gds.wcc.stats('g') YIELD componentCount";
+        assert_eq!(query_in(&mut admin, "shop", stats), "1");
+        assert_eq!(
+            [project, write].map(|statement| query_in(editor, "shop", statement)),
+            ["3", "3"]
+        );
+        assert_eq!(query_in(&mut admin, "shop", list), "'g'; 'g'");
+        assert_eq!(query_in(&mut admin, "shop", stats), "ProcedureCallFailed");
+        run_in(&mut admin, "shop", &["CALL gds.graph.drop('g', true, '', 'analyst')"]);
+        assert_eq!([analyst, editor].map(|user| query_in(user, "shop", list)), ["", "'g'"]);
+    });
+}

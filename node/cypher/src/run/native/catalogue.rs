@@ -37,7 +37,7 @@ pub async fn functions(call: &Invocation<'_>) -> Result<()> {
             function.category.into(),
             function.description.as_str().into(),
             function.signature.as_str().into(),
-            Datum::Boolean(!function.name.starts_with("apoc.")),
+            Datum::Boolean(!function.name.starts_with("apoc.") && !function.name.starts_with("gds.")),
             described(&function.inputs),
             function.outputs[0].type_name.as_str().into(),
             Datum::Boolean(function.mode == Mode::Aggregate),

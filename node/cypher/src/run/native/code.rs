@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use crate::builtin::Builtin;
 use crate::function::{Function, NativeFunction};
 use crate::run::procedure::NativeProcedure;
-use crate::run::{apoc, search};
+use crate::run::{apoc, gds, search};
 
 /// The code for one file of the catalogue.
 pub struct Group {
@@ -25,17 +25,20 @@ static FUNCTIONS: LazyLock<BTreeMap<&str, Function>> = LazyLock::new(|| {
     apoc::GROUPS
         .iter()
         .flat_map(|group| group.functions)
+        .chain(gds::FUNCTIONS)
         .map(with_signature)
         .collect()
 });
 
 static PROCEDURES: LazyLock<BTreeMap<&str, NativeProcedure>> = LazyLock::new(|| {
     let of_apoc = apoc::GROUPS.iter().flat_map(|group| group.procedures);
+    let jobs = Builtin::procedures().filter(|procedure| procedure.is_job());
     super::PROCEDURES
         .iter()
         .chain(search::PROCEDURES)
         .chain(of_apoc)
         .copied()
+        .chain(jobs.map(|procedure| (procedure.name, gds::PROCEDURE)))
         .collect()
 });
 

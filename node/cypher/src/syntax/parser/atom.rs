@@ -5,7 +5,7 @@ use std::mem;
 use kotoba_graph::value::Value;
 
 use super::{DEPTH_OF_A_QUERY, Parser};
-use crate::builtin::AGGREGATES_OF_APOC;
+use crate::builtin::Builtin;
 use crate::error::Result;
 use crate::function::Aggregation;
 use crate::syntax::lexer::{self, Kind};
@@ -116,7 +116,7 @@ impl Parser<'_> {
     fn function_call(&mut self) -> Result<ExprKind> {
         let function = self.dotted_name()?.text.to_lowercase();
         self.expect("(")?;
-        self.has_aggregate |= Aggregation::named(&function).is_some() || function.starts_with(AGGREGATES_OF_APOC);
+        self.has_aggregate |= Aggregation::named(&function).is_some() || Builtin::aggregate(&function).is_some();
         if function == "trim" && self.has_trim_source() {
             return self.trim_from();
         }

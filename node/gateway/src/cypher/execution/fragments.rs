@@ -131,6 +131,7 @@ impl Gateway {
             fingerprint: Fingerprint::of(&job.text),
             _plan_grant: None,
             lacked_memory: AtomicBool::new(false),
+            is_unrepeatable: AtomicBool::new(false),
             was_short: Arc::default(),
             usage: Some(self.statements.usage.open_fragment(without_literals(&job.text).into())),
         });

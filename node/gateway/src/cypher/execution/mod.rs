@@ -67,6 +67,9 @@ pub struct Prepared {
     pub _plan_grant: Option<Grant>,
     /// An attempt has failed because other statements had the memory. The next one queues for all that it may need.
     pub lacked_memory: AtomicBool,
+    /// An attempt has changed a projection or committed a batch, which no rollback undoes.
+    /// The statement must not run again by itself.
+    pub is_unrepeatable: AtomicBool,
     /// All statements with the same text share this.
     pub was_short: Arc<AtomicBool>,
     /// This is none for a statement of the member itself.
@@ -75,7 +78,8 @@ pub struct Prepared {
 
 pub enum Progress {
     Rows(Vec<Vec<Cell>>),
-    /// One transaction of `CALL { } IN TRANSACTIONS` has ended, or one page of changes was read. The time limit begins anew.
+    /// One transaction of `CALL { } IN TRANSACTIONS` has ended, one page of changes was read, or a job has answered.
+    /// The time limit begins again.
     Batch,
     /// The statement starts over, because it had to wait for a lock. Its rows so far are void.
     Again,
@@ -442,7 +446,10 @@ impl Attempt {
                     (views, place) = (None, None);
                     self.running().fetched = None;
                     self.running().optimism.has_side_effects = true;
-                    let ends_batch = matches!(request, Request::FinishCommit | Request::ReadChanges(_));
+                    let ends_batch = matches!(
+                        request,
+                        Request::FinishCommit | Request::ReadChanges(_) | Request::ContinueJob { .. }
+                    );
                     run.reply(Box::pin(self.reply_to(request)).await?);
                     if ends_batch {
                         break Some(Progress::Batch);
@@ -454,6 +461,10 @@ impl Attempt {
                 } => {
                     drop(turn);
                     views = None;
+                    let statement = &self.running().inputs.statement;
+                    statement
+                        .is_unrepeatable
+                        .fetch_or(!changes.is_empty(), Ordering::Relaxed);
                     let outcome = Box::pin(self.commit_batch(*changes, survives_failure)).await?;
                     let has_ended = !matches!(outcome, BatchOutcome::Again { .. });
                     run.committed(outcome);

@@ -1,12 +1,15 @@
 //! Answers what the procedures of a statement ask for, and runs commands.
 
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use futures::future::BoxFuture;
 use kotoba_cypher::{Cell, Command, Counters, ErrorKind, Handle, Reply, Request};
+use kotoba_graph::key::DatabaseId;
 use kotoba_graph::limits::shortened;
 use kotoba_graph::value::Properties;
+use kotoba_projections::{Call, Caller};
+use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::Actions;
 use tokio::sync::Mutex;
 use tokio::time::sleep;
@@ -19,6 +22,7 @@ use crate::cypher::activity::Activity;
 use crate::cypher::command::{actions_of, configure};
 use crate::cypher::contention::Fingerprint;
 use crate::cypher::import::read_csv;
+use crate::cypher::projections::RunningJob;
 use crate::cypher::{Failure, Options, Rights, code};
 
 impl Attempt {
@@ -90,7 +94,44 @@ impl Attempt {
                 Reply::Rows(self.gateway.statement_statistics_of_cluster(resets).await)
             }
             Request::Elapsed => Reply::Elapsed(now().saturating_sub(self.running().inputs.began)),
+            Request::StartJob(call) => Box::pin(self.start_job(*call, &statement)).await?,
+            Request::ContinueJob { job, rows } => {
+                let running = self.running();
+                // The limit of rows applies to each page, like the limit of time.
+                running.rows = running.rows.min(1);
+                let job: Arc<RunningJob> = job
+                    .downcast()
+                    .expect("the statement passes the handle that it was given");
+                Box::pin(job.next_page(&self.gateway, rows)).await?
+            }
         })
+    }
+
+    async fn start_job(&mut self, call: Call, statement: &Prepared) -> Result<Reply, Failure> {
+        if self.gateway.database() == DatabaseId::EMPTY {
+            return Err(Failure::new(
+                code::FORBIDDEN,
+                "the graph algorithms need a database that the user may read",
+            ));
+        }
+        // A commit cannot check what a job has read, and a rollback does not undo what it has changed.
+        self.journal = None;
+        statement
+            .is_unrepeatable
+            .fetch_or(call.changes_projections(), Ordering::Relaxed);
+        let caller = Caller {
+            database: self.gateway.database().0,
+            database_name: self.gateway.name.to_string(),
+            user: statement
+                .user
+                .as_ref()
+                .map(|user| user.name.clone())
+                .unwrap_or_default(),
+            is_admin: statement.is_admin,
+            statement: self.activity.state().statement.clone(),
+            seed: rand::random(),
+        };
+        RunningJob::start(&self.gateway, caller, call, self.options.reading.as_of).await
     }
 
     async fn read_changes(&mut self, handle: &Handle) -> Result<Reply, Failure> {
@@ -138,7 +179,7 @@ impl Attempt {
         let (gateway, client) = (self.gateway.clone(), self.client);
         let (text, parameters) = (format!("RETURN {expression} AS value"), statement.parameters.clone());
         Box::pin(async move {
-            let rows = read_alone(&gateway, client, &text, parameters, 1).await?;
+            let rows = read_alone(&gateway, client, &text, parameters, None, 1).await?;
             Ok(rows.into_iter().flatten().next())
         })
     }
@@ -175,14 +216,16 @@ pub async fn read_alone(
     client: ClientId,
     text: &str,
     parameters: Properties,
+    as_of: Option<Timestamp>,
     most: usize,
 ) -> Result<Vec<Vec<Cell>>, Failure> {
     let planned = gateway.plan(client, text).await?;
     planned.compiled.plan.check(&parameters)?;
-    let options = Options {
+    let mut options = Options {
         is_read_only: true,
         ..Options::default()
     };
+    options.reading.as_of = as_of;
     let activity = Arc::new(Activity::anonymous(gateway, client));
     let mut attempt = Attempt::new(gateway.clone(), client, options, activity);
     attempt.start(Arc::new(Prepared {
@@ -196,6 +239,7 @@ pub async fn read_alone(
         fingerprint: Fingerprint::of(text).in_database(gateway.database()),
         _plan_grant: planned.grant,
         lacked_memory: AtomicBool::new(false),
+        is_unrepeatable: AtomicBool::new(false),
         was_short: Arc::default(),
         usage: None,
     }))?;

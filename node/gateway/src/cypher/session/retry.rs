@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use kotoba_state::ids::Timestamp;
@@ -11,7 +12,7 @@ use rand::Rng;
 use tokio::time::{Instant, sleep};
 
 use super::{Held, Session, ended};
-use crate::cypher::execution::{Attempt, Lost};
+use crate::cypher::execution::{Attempt, Lost, Prepared};
 use crate::cypher::{Failure, code};
 use crate::key_queue::at_front;
 use crate::operations::{FIRST_PAUSE, LAST_PAUSE};
@@ -42,7 +43,9 @@ impl Session {
     pub(super) async fn write_and_commit(&mut self) -> Result<(), Failure> {
         let (gateway, statement) = (self.gateway.clone(), self.last()?.statement.clone());
         if statement.plan.has_batches {
-            return Box::pin(self.run_batches()).await.map_err(partly_committed);
+            return Box::pin(self.run_batches())
+                .await
+                .map_err(|failure| partly_committed(&statement, failure));
         }
         let mut backoff = Backoff::new(
             self.options
@@ -55,7 +58,8 @@ impl Session {
             let Err(Lost { failure, conflict, .. }) = at_front(&mut front, pin!(self.finish_and_commit())).await else {
                 return Ok(());
             };
-            if failure.code != code::OUTDATED || !backoff.wait().await {
+            let is_unrepeatable = statement.is_unrepeatable.load(Ordering::Relaxed);
+            if failure.code != code::OUTDATED || is_unrepeatable || !backoff.wait().await {
                 return Err(failure);
             }
             match conflict {
@@ -141,8 +145,12 @@ impl Backoff {
     }
 }
 
-/// A driver must not repeat the statement.
-pub(super) fn partly_committed(Failure { code, message }: Failure) -> Failure {
+/// A driver must not repeat the statement, unless a procedure has failed before its first batch.
+pub(super) fn partly_committed(statement: &Prepared, failure: Failure) -> Failure {
+    if !statement.plan.needs_implicit_transaction && !statement.is_unrepeatable.load(Ordering::Relaxed) {
+        return failure;
+    }
+    let Failure { code, message } = failure;
     let code = if code.starts_with("Neo.TransientError.") {
         code::PARTLY_COMMITTED
     } else {

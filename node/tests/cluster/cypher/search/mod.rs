@@ -7,11 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key::index::Prefix;
-use kotoba_harness::bolt::{Bolt, COMMIT, last_word, rows_text};
+use kotoba_harness::bolt::{Bolt, COMMIT, last_word};
 use kotoba_harness::cluster::{Cluster, PARTITIONS};
 use kotoba_harness::comparison::query;
 use kotoba_harness::settings::Pace;
 use kotoba_harness::wait::run;
+
+use super::follow_page;
 
 /// Runs a test with two connections to different members.
 fn with_clients(partitions: u32, test: impl FnOnce(&mut Bolt, &mut Bolt) + Send + 'static) {
@@ -37,20 +39,7 @@ fn failure_of(bolt: &mut Bolt, statement: &str) -> String {
 #[test]
 fn the_examples_of_the_manual_give_what_it_shows() {
     with_clients(PARTITIONS, |bolt, _| {
-        let page = include_str!("../../../../../docs/search.md");
-        let (mut last_rows, mut compared) = (String::new(), 0);
-        for block in page.split("```").skip(1).step_by(2) {
-            if let Some(statements) = block.strip_prefix("cypher\n") {
-                for statement in statements.split(";\n").filter(|statement| !statement.trim().is_empty()) {
-                    let outcome = bolt.table(statement, &BTreeMap::new());
-                    last_rows = rows_text(&outcome.unwrap_or_else(|failure| panic!("{}", failure.message)).1);
-                }
-            } else if let Some(shown) = block.strip_prefix("text\n") {
-                assert_eq!(last_rows, Vec::from_iter(shown.lines()).join("; "));
-                compared += 1;
-            }
-        }
-        assert_eq!(compared, 4);
+        assert_eq!(follow_page(bolt, include_str!("../../../../../docs/search.md")), 4);
     });
 }
 

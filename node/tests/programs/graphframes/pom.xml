@@ -1,0 +1,28 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>kotoba</groupId>
+  <artifactId>graphframes</artifactId>
+  <version>0</version>
+  <dependencies>
+    <dependency>
+      <groupId>org.neo4j</groupId>
+      <artifactId>neo4j-connector-apache-spark_2.12</artifactId>
+      <version>5.0.3_for_spark_3</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.spark</groupId>
+      <artifactId>spark-sql_2.12</artifactId>
+      <version>3.5.10</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.spark</groupId>
+      <artifactId>spark-graphx_2.12</artifactId>
+      <version>3.5.10</version>
+    </dependency>
+    <dependency>
+      <groupId>io.graphframes</groupId>
+      <artifactId>graphframes-spark3_2.12</artifactId>
+      <version>0.11.0</version>
+    </dependency>
+  </dependencies>
+</project>

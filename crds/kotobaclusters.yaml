@@ -826,6 +826,13 @@ spec:
                 default: {}
                 description: Settings of the database. A change recreates the pods one at a time.
                 properties:
+                  algorithmMemoryMib:
+                    description: 'Memory for the projections and jobs of the graph algorithms, in MiB. Default: an eighth of the member''s memory.'
+                    format: int64
+                    maximum: 1048576.0
+                    minimum: 1.0
+                    nullable: true
+                    type: integer
                   allowedOrigins:
                     description: |-
                       Origins of web pages, in addition to the console, that may use Bolt over WebSocket and the Query API, for

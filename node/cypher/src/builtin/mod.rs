@@ -1,7 +1,7 @@
 //! The catalogue of all functions and procedures. `SHOW` and the reference manual are made from it.
 //!
-//! It is read from the `.cypher` files here, in `run/apoc` and in `run/gds`, whose format `entry.rs` describes. An entry that has a body
-//! in Cypher is bound in the place of its call. The code of the other entries is found by their names.
+//! It is read from the `.cypher` files here, in `run/apoc` and in `run/gds`, whose format `entry.rs` describes. An entry that
+//! has a body in Cypher is bound in the place of its call. The code of the other entries is found by their names.
 
 mod entry;
 mod gds;

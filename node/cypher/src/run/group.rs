@@ -11,13 +11,15 @@ use super::context::{Context, MAX_BATCH_ROWS};
 use super::evaluate::{Evaluator, Values};
 use super::gds::Projector;
 use crate::datum::{Datum, hash_of};
-use crate::error::Result;
+use crate::error::{ErrorKind, Result};
 use crate::function::{Accumulator, Aggregation};
 use crate::meter::Charge;
 use crate::plan::{Aggregate, Column, Expr, Grouping};
 
 /// A group takes this much beside the values of its key.
 const GROUP_BYTES: usize = 40;
+/// Each has a job until the last row, and the number of jobs is limited.
+const MAX_PROJECTORS: usize = 32;
 
 /// Numbers the distinct keys. Rows with different origins never have the same key.
 struct Keys {
@@ -252,7 +254,13 @@ async fn project<'a>(
 ) -> Result<()> {
     for (row, group) in groups.iter().enumerate() {
         let argument = |index: usize| arguments[index].get(row);
+        let is_full = projectors.len() == MAX_PROJECTORS;
         let projector = match projectors.entry((position, *group)) {
+            Entry::Vacant(_) if is_full => {
+                let message =
+                    format!("one aggregation can make at most {MAX_PROJECTORS} projections: use fewer groups");
+                return Err(ErrorKind::ProcedureFailed.error(message));
+            }
             Entry::Occupied(entry) => entry.into_mut(),
             Entry::Vacant(entry) => entry.insert(Projector::start(context, argument(0), argument(4)).await?),
         };

@@ -9,7 +9,7 @@ use super::having_properties;
 use crate::context::Context;
 use crate::fields::{Fields, IntoValue, list, quoted_list};
 use crate::memory::Reservation;
-use crate::options::{Options, checked_name, elements, integer, names};
+use crate::options::{Options, checked_name, elements, integer, names, wrong_type};
 use crate::project::passing_nodes;
 use crate::projection::{ALL, ANY, Column, Label, Projection, View, node_set};
 use crate::{Error, Page, Result};
@@ -165,10 +165,10 @@ fn labelled_nodes(
     projection: &Projection,
 ) -> Result<(String, Vec<Node>, Reservation)> {
     let name = checked_name("nodeLabel", context.argument(1))?;
-    options.required("nodeFilter")?;
+    let filter = options.required("nodeFilter")?;
     options.finish()?;
     let condition = context.call.conditions.first();
-    let condition = condition.ok_or_else(|| Error::refused("The call lacks its filter."))?;
+    let condition = condition.ok_or_else(|| wrong_type("nodeFilter", "String", &filter))?;
     let (nodes, reservation) = passing_nodes(context, projection, condition)?;
     Ok((name, nodes, reservation))
 }

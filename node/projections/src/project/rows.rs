@@ -207,7 +207,7 @@ impl<'a> Receiver<'a> {
             )));
         }
         let node = self.builder.add_node(id)?;
-        let properties = map_of("the properties of a node", properties)?;
+        let properties = map_of("sourceNodeProperties or targetNodeProperties", properties)?;
         let labels = labels.as_ref().map(elements).unwrap_or_default().iter();
         let mut labels = labels
             .map(|label| checked_name("label", label))

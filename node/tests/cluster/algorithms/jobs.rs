@@ -115,6 +115,13 @@ fn results_and_inputs_of_many_pages_pass_between_members() {
         assert_eq!(bolt.query(&format!("{stream} RETURN nodeId LIMIT 2")), "0; 1");
         until_answer(&cluster, host, RUNNING_JOBS, "").await;
 
+        let failure = failure_of(
+            bolt,
+            "UNWIND range(1, 100) AS k RETURN k, gds.graph.project('g' + k, 1, 2)",
+        );
+        assert!(failure.contains("at most 32 projections"), "{failure}");
+        until_answer(&cluster, host, RUNNING_JOBS, "").await;
+
         // These numbers are no nodes of the database, so there is no path of them.
         let path = "CALL gds.shortestPath.dijkstra.stream('chain', {sourceNode: 1, targetNode: 3}) YIELD nodeIds, path";
         assert_eq!(bolt.query(path), "[1, 2, 3], null");

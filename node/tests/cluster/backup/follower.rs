@@ -79,6 +79,7 @@ async fn assert_refuses_writes(cluster: &Cluster, member: u64, words: &str) {
         "CREATE (:Item)",
         "MATCH (n) SET n.x = 1",
         "CREATE INDEX FOR (n:Other) ON (n.x)",
+        "CALL gds.wcc.write('g', {writeProperty: 'c'})",
     ] {
         let failure = bolt.table(statement, &[].into()).unwrap_err();
         assert!(
@@ -137,6 +138,9 @@ fn a_follower_keeps_up_through_crashes_and_schema_changes_and_takes_no_writes() 
         ] {
             assert_eq!(reader.borrow_mut().query(statement), bolt.query(statement));
         }
+        let projected = "CALL gds.graph.project('g', '*', '*') YIELD nodeCount, relationshipCount";
+        let counted = "RETURN COUNT { () }, COUNT { ()-->() }";
+        assert_eq!(reader.borrow_mut().query(projected), bolt.query(counted));
         let (status, _) = done(command(&pair.follower, pair.folder.path(), "follow status")).await;
         assert!(
             status["state"] == "following" && status["lag_ms"].as_u64().unwrap() < 30_000,

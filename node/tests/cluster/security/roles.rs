@@ -352,8 +352,8 @@ fn a_projection_belongs_to_its_user_and_only_writing_it_back_needs_the_right_to_
     run(async {
         let (secured, mut admin) = tenants().await;
         add_user(&mut admin, "analyst", &[ACCESS, MATCH]);
-        add_user(&mut admin, "editor", &[ACCESS, MATCH, WRITE]);
-        let [analyst, editor] = &mut ["analyst", "editor"].map(|name| log_in(&secured, name));
+        add_user(&mut admin, "author", &[ACCESS, MATCH, WRITE]);
+        let [analyst, author] = &mut ["analyst", "author"].map(|name| log_in(&secured, name));
         let project = "CALL gds.graph.project('g', 'Item', 'NEXT') YIELD nodeCount";
         let write = "CALL gds.wcc.write('g', {writeProperty: 'c'}) YIELD nodePropertiesWritten";
         let list = "CALL gds.graph.list() YIELD graphName";
@@ -373,7 +373,7 @@ fn a_projection_belongs_to_its_user_and_only_writing_it_back_needs_the_right_to_
             assert_eq!(query_in(analyst, FOREIGN, statement), "Forbidden", "{statement}");
         }
 
-        assert_eq!(query_in(editor, "shop", list), "");
+        assert_eq!(query_in(author, "shop", list), "");
         for statement in [
             write,
             "CALL gds.wcc.stream('g', {username: 'analyst'})",
@@ -381,7 +381,7 @@ fn a_projection_belongs_to_its_user_and_only_writing_it_back_needs_the_right_to_
             "CALL gds.graph.drop('g', true, 'hush')",
         ] {
             assert_eq!(
-                query_in(editor, "shop", statement),
+                query_in(author, "shop", statement),
                 "ProcedureCallFailed",
                 "{statement}"
             );
@@ -389,12 +389,12 @@ fn a_projection_belongs_to_its_user_and_only_writing_it_back_needs_the_right_to_
         let stats = "CALL gds.wcc.stats('g') YIELD componentCount";
         assert_eq!(query_in(&mut admin, "shop", stats), "1");
         assert_eq!(
-            [project, write].map(|statement| query_in(editor, "shop", statement)),
+            [project, write].map(|statement| query_in(author, "shop", statement)),
             ["3", "3"]
         );
         assert_eq!(query_in(&mut admin, "shop", list), "'g'; 'g'");
         assert_eq!(query_in(&mut admin, "shop", stats), "ProcedureCallFailed");
         run_in(&mut admin, "shop", &["CALL gds.graph.drop('g', true, '', 'analyst')"]);
-        assert_eq!([analyst, editor].map(|user| query_in(user, "shop", list)), ["", "'g'"]);
+        assert_eq!([analyst, author].map(|user| query_in(user, "shop", list)), ["", "'g'"]);
     });
 }

@@ -1,11 +1,16 @@
 //! Statements, transactions and cursors give the same answers across splits.
 
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
+
 use kotoba_graph::value::Value;
 use kotoba_harness::bolt::{Bolt, COMMIT, PULL, RUN, last_word, map};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::command::{health_says, outcome_of};
 use kotoba_harness::settings::Pace;
 use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::run;
 use kotoba_harness::writer::Writer;
 
 use super::{begin_scaling, create_index, scale, wait_for_partitions};
@@ -84,6 +89,31 @@ fn indexes_searches_and_the_past_give_the_same_answers_after_two_doublings() {
         assert_eq!(QUESTIONS.map(|question| bolt.query(question)), present);
         cluster.balanced().await;
         cluster.agree().await;
+    });
+}
+
+/// Jobs have threads of their own, so this test runs in real time.
+#[test]
+fn every_projection_during_splits_has_the_whole_graph() {
+    run(async {
+        let (cluster, mut bolt) = filled(3, 1).await;
+        let statement = "CALL gds.graph.project('g', {Item: {properties: 'u'}, End: {}}, {TO: {properties: 'w'}}) YIELD nodeCount
+            CALL gds.degree.stream('g', {relationshipWeightProperty: 'w'}) YIELD score WITH nodeCount, sum(score) AS weights
+            CALL gds.graph.drop('g') YIELD relationshipCount RETURN nodeCount, relationshipCount, weights";
+        let is_split = Arc::new(AtomicBool::new(false));
+        let is_done = is_split.clone();
+        let projections = std::thread::spawn(move || {
+            loop {
+                let is_last = is_done.load(Relaxed);
+                assert_eq!(bolt.query(statement), "2400, 1200, 720600.0");
+                if is_last {
+                    return;
+                }
+            }
+        });
+        scale(&cluster, 4).await;
+        is_split.store(true, Relaxed);
+        projections.join().unwrap();
     });
 }
 

@@ -45,7 +45,7 @@ public class Check {
     }
 
     static void rank() {
-        var nodes = spark.read().parquet("tables/nodes-*").withColumnRenamed(":ID", "id");
+        var nodes = spark.read().parquet("tables/nodes-*-City.parquet").withColumnRenamed(":ID", "id");
         var relationships = spark.read().parquet("tables/relationships-*")
                 .withColumnRenamed(":START_ID", "src")
                 .withColumnRenamed(":END_ID", "dst");

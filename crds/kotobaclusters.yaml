@@ -843,6 +843,14 @@ spec:
                       type: string
                     maxItems: 64
                     type: array
+                  defaultLanguage:
+                    description: 'Version of Cypher for statements without the prefix CYPHER: Cypher5 or Cypher25. Default Cypher5.'
+                    enum:
+                    - Cypher5
+                    - Cypher25
+                    - null
+                    nullable: true
+                    type: string
                   failureTimeoutMs:
                     description: Time without a heartbeat after which a member is marked as failed, in milliseconds. Default 15000.
                     format: int64
@@ -963,6 +971,16 @@ spec:
                     minimum: 256.0
                     nullable: true
                     type: integer
+                  neo4jVersion:
+                    description: |-
+                      Version of Neo4j that clients are told: 5.26.0 or 2026.08.0. Default 2026.08.0, or 5.26.0 if the cluster was founded
+                      by a release before 0.4.
+                    enum:
+                    - 5.26.0
+                    - 2026.08.0
+                    - null
+                    nullable: true
+                    type: string
                   queryMaxRows:
                     description: Maximum number of rows that one query may return. Default 10000000.
                     format: int64

@@ -27,7 +27,7 @@ for target in "${@##*/}"; do
   corpus=$built/fuzz/$target
   mkdir -p "$corpus"
   # The statements that are compared with Neo4j use the whole language.
-  [[ $target != cypher ]] || grep -h '^[A-Z]' node/tests/oracle/cases/* | split -l 1 -a 4 - "$corpus/oracle-"
+  [[ $target != cypher ]] || grep -h '^[A-Z]' node/tests/oracle/cases*/* | split -l 1 -a 4 - "$corpus/oracle-"
   echo "fuzzing $target for $seconds s; the log is $corpus.log"
   if KOTOBA_FUZZ_TARGET=$target "$built/debug/examples/fuzz" -max_total_time="$seconds" -max_len=2048 -timeout=20 \
     -rss_limit_mb=1024 -artifact_prefix="$corpus-" "$corpus" "$inputs/$target" >"$corpus.log" 2>&1; then

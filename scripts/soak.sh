@@ -71,6 +71,7 @@ soak_migration() {
 soak_programs() {
   scripts/build-release.sh bin kotoba
   node/tests/programs/run.sh bin/kotoba
+  KOTOBA_NEO4J_VERSION=5.26.0 node/tests/programs/run.sh bin/kotoba
 }
 
 soak_histories() {

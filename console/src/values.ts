@@ -4,6 +4,7 @@ import {
   Date,
   DateTime,
   Duration,
+  isUUID,
   LocalDateTime,
   LocalTime,
   Node,
@@ -11,6 +12,7 @@ import {
   Point,
   Relationship,
   Time,
+  Vector,
 } from "neo4j-driver-lite";
 import { printable, quoted } from "./text";
 
@@ -22,11 +24,21 @@ const TEMPORAL = [Date, DateTime, Duration, LocalDateTime, LocalTime, Time];
 function scalarText(value: object): string | undefined {
   if (value instanceof Int8Array)
     return Array.from(value, (byte) => (byte & 255).toString(16).padStart(2, "0")).join("");
-  return TEMPORAL.some((kind) => value instanceof kind) ? String(value) : undefined;
+  return isUUID(value) || TEMPORAL.some((kind) => value instanceof kind) ? String(value) : undefined;
 }
 
 function float(value: number): string {
   return /^-?\d+$/.test(String(value)) ? `${value}.0` : String(value);
+}
+
+/** A float of 32 bits gets only the digits that tell it from its neighbours. */
+function coordinates(array: ArrayLike<number | bigint>): (number | bigint)[] {
+  if (array instanceof Float64Array) return Array.from(array);
+  if (!(array instanceof Float32Array)) return Array.from(array, BigInt);
+  return Array.from(array, (exact) => {
+    const rounded = [6, 7, 8, 9].map((digits) => Number(exact.toPrecision(digits)));
+    return rounded.find((number) => Math.fround(number) === exact) ?? exact;
+  });
 }
 
 /** A string by itself has no quotes. */
@@ -42,6 +54,11 @@ export function literal(value: unknown): string {
   if (value instanceof Node) return `(${content(value.labels, value.properties)})`;
   if (value instanceof Relationship) return `[${content([value.type], value.properties)}]`;
   if (value instanceof Point) return `point(${literal(fields(value))})`;
+  if (isUUID(value)) return `uuid("${value}")`;
+  if (value instanceof Vector) {
+    const all = coordinates(value.asTypedArray());
+    return `vector(${literal(all)}, ${all.length}, ${value.getType().replace("INT", "INTEGER")})`;
+  }
   if (value instanceof Path) {
     const hops = value.segments.map(({ relationship, end }) =>
       relationship.endNodeElementId === end.elementId
@@ -66,6 +83,7 @@ function fields(value: object): object {
     return [value.start, ...value.segments.flatMap(({ relationship, end }) => [relationship, end])];
   if (value instanceof Point)
     return { srid: value.srid, x: value.x, y: value.y, ...(value.z === undefined ? {} : { z: value.z }) };
+  if (value instanceof Vector) return coordinates(value.asTypedArray());
   if (!(value instanceof Relationship)) return value;
   const { elementId, startNodeElementId, endNodeElementId, type, properties } = value;
   return { elementId, startNodeElementId, endNodeElementId, type, properties };

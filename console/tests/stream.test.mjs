@@ -92,6 +92,12 @@ test("parameters are set, listed and cleared, and keep their types", async (t) =
     RETURN $big, $seven / 2, $half / 2, $\`a b\`.list, $when.nanosecond, $when.timezone, $place.y, $next`,
     /9007199254740993\s+3\s+3\.5\s+\[1, "x;y"\]\s+1\s+Europe\/Paris\s+2\.0\s+8/,
   );
+  await answers(
+    page,
+    `:param typed => [vector([0.1, 2], 2, FLOAT32), vector([7], 1, INT8), uuid(1, 2)]
+    RETURN $typed + 'end'`,
+    /\[vector\(\[0\.1, 2\.0\], 2, FLOAT32\), vector\(\[7\], 1, INTEGER8\), uuid\("0{8}-0000-0001-0000-0{11}2"\), "end"\]/,
+  );
   await answers(page, ":param markup => '<img src=x>\\u202e'", /\$seven\s+7[^]*"<img src=x>\\u202e"/);
   await answers(page, ":param node => COLLECT { MATCH (n) RETURN n }", /cannot be a parameter/);
   await answers(page, ":param seven", /Write :param NAME => VALUE/);

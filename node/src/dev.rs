@@ -10,7 +10,9 @@ use kotoba_proto::v1::CheckHealthResponse;
 use kotoba_state::meta::FirstMember;
 use tokio::time::sleep;
 
-use crate::config::{BoltSettings, DEFAULT_BOLT_PORT, DEFAULT_PEER_PORT, ImportSettings, ListenSettings, Settings};
+use crate::config::{
+    BoltSettings, DEFAULT_BOLT_PORT, DEFAULT_PEER_PORT, ImportSettings, ListenSettings, QuerySettings, Settings,
+};
 use crate::listen::raise_open_files;
 use crate::member::{FoundError, FoundingRequest, findings, status};
 use crate::run::{Member, ended_by_signal};
@@ -29,6 +31,7 @@ pub async fn run(
     first: SocketAddr,
     allowed_origins: Vec<String>,
     import: ImportSettings,
+    queries: QuerySettings,
     kept: Option<PathBuf>,
 ) -> anyhow::Result<()> {
     raise_open_files();
@@ -46,6 +49,7 @@ pub async fn run(
                 dir: import.dir.clone().or(Some(IMPORT_DIRECTORY.to_owned())),
                 urls: import.urls.clone(),
             },
+            queries: queries.clone(),
             ..settings(number, count, first, &data_dir)
         };
         members.push(Member::start(settings.into_config()?).await?);

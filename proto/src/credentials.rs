@@ -20,6 +20,7 @@ pub struct Credentials {
     password: Option<(String, String)>,
     token: Option<String>,
     database: Option<HeaderValue>,
+    wants_tags: bool,
     tls: Option<Client>,
     /// Of addresses that name none.
     is_https: Option<bool>,
@@ -61,6 +62,15 @@ impl Credentials {
         let database =
             Some(value.ok_or_else(|| ClusterError::Invalid(format!("{name:?} is not the name of a database")))?);
         Ok(Credentials { database, ..self })
+    }
+
+    /// Asks for vectors and UUIDs as tagged maps, which keep their types, instead of lists and strings.
+    #[must_use]
+    pub fn with_tagged_values(self) -> Self {
+        Credentials {
+            wants_tags: true,
+            ..self
+        }
     }
 
     /// Trusts the CA, in PEM, instead of the public ones; and shows a certificate, where there is one.
@@ -112,6 +122,7 @@ impl Credentials {
         CallChannel::new(channel, None)
             .with_authorization(self.authorization())
             .with_database(self.database.clone())
+            .with_tagged_values(self.wants_tags)
             .without_stream()
     }
 
@@ -126,7 +137,8 @@ impl Credentials {
         };
         Ok(CallChannel::new(channel, None)
             .with_authorization(self.authorization())
-            .with_database(self.database.clone()))
+            .with_database(self.database.clone())
+            .with_tagged_values(self.wants_tags))
     }
 
     fn authorization(&self) -> Option<HeaderValue> {

@@ -37,7 +37,7 @@ PROCEDURES = """
 A procedure is invoked with `CALL` and returns rows. `YIELD` selects the columns that the rest of the statement uses:
 
 ```console
-$ kotoba query -o json "CALL dbms.components() YIELD edition RETURN edition"
+$ kotoba query -o json "CALL dbms.components() YIELD edition RETURN edition LIMIT 1"
 {"edition":"community"}
 ```
 
@@ -71,8 +71,11 @@ def render(member: Member) -> str:
 def check_argument_count(member: Member, function: Entry) -> None:
     """The signature of a function of the language is only a description, so it is compared with the code."""
     name, _, rest = function.signature.partition("(")
-    # The argument of exists() must be a property or a pattern, and coalesce() takes any number of arguments.
-    if name in ("exists", "coalesce") or name.startswith(("apoc.", "gds.", "kotoba.")):
+    # Some arguments of these functions cannot be parameters.
+    if name in ("exists", "property_exists", "vector", "vector_distance", "vector_norm") or ":: VARIABLE" in rest:
+        return
+    # coalesce() takes any number of arguments.
+    if name == "coalesce" or name.startswith(("apoc.", "gds.", "kotoba.")):
         return
     most = rest.partition(")")[0].count(" :: ")
     least = most - rest.count("? :: ") - rest.count(" = ")

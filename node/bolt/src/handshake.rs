@@ -4,12 +4,17 @@ pub const MAGIC: [u8; 4] = [0x60, 0x60, 0xb0, 0x17];
 /// The magic, and four proposals.
 pub const HANDSHAKE_BYTES: usize = 20;
 
+/// A client proposes this to get a list of all versions, from which it then chooses.
+pub const MANIFEST: [u8; 4] = [0, 0, 1, 0xff];
+
 /// Major and minor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Version(pub u8, pub u8);
 
 /// The newest first. No driver speaks 5.5.
-const SPOKEN: [Version; 12] = [
+const SPOKEN: [Version; 14] = [
+    Version(6, 1),
+    Version(6, 0),
     Version(5, 8),
     Version(5, 7),
     Version(5, 6),
@@ -32,6 +37,10 @@ pub struct Dialect {
     pub is_utc: bool,
     /// A failure has a status of GQL beside its code.
     pub has_gql_errors: bool,
+    /// Otherwise, a vector is sent as a list.
+    pub has_vectors: bool,
+    /// Otherwise, a UUID is sent as a string.
+    pub has_uuids: bool,
 }
 
 impl Version {
@@ -42,6 +51,24 @@ impl Version {
                 .into_iter()
                 .find(|own| own.0 == major && (minor.saturating_sub(range)..=minor).contains(&own.1))
         })
+    }
+
+    /// Returns the list of all versions, if the client prefers it to its other proposals.
+    pub fn manifest_for(proposals: &[u8]) -> Option<Vec<u8>> {
+        let is_known = |proposal: &&[u8; 4]| **proposal == MANIFEST || Version::negotiate(*proposal).is_some();
+        if *proposals.as_chunks().0.iter().find(is_known)? != MANIFEST {
+            return None;
+        }
+        let no_capabilities = [0];
+        Some(
+            [
+                &MANIFEST[..],
+                &[SPOKEN.len() as u8],
+                SPOKEN.map(Version::to_bytes).as_flattened(),
+                &no_capabilities,
+            ]
+            .concat(),
+        )
     }
 
     /// The answer to the handshake.
@@ -74,6 +101,8 @@ impl Version {
             has_element_ids: self.0 >= 5,
             is_utc: self.0 >= 5,
             has_gql_errors: self >= Version(5, 7),
+            has_vectors: self >= Version(6, 0),
+            has_uuids: self >= Version(6, 1),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Bolt, the protocol of Neo4j's drivers, in the versions 4.4 and 5.0 to 5.4: bytes in, bytes out, and no socket.
+//! Bolt, the protocol of Neo4j's drivers, in the versions 4.1 to 6.1: bytes in, bytes out, and no socket.
 //!
 //! A connection begins with a handshake. Messages follow, each one PackStream structure, cut into chunks.
 
@@ -7,12 +7,13 @@ mod handshake;
 mod pack;
 mod reply;
 mod request;
+mod status;
 #[cfg(test)]
 mod tests;
 mod unpack;
 
 pub use chunk::{Dechunker, Piece};
-pub use handshake::{Dialect, HANDSHAKE_BYTES, MAGIC, Version};
+pub use handshake::{Dialect, HANDSHAKE_BYTES, MAGIC, MANIFEST, Version};
 pub use pack::{Answer, Packer};
 pub use reply::Reply;
 pub use request::{Metadata, Request, is_reset};
@@ -20,6 +21,8 @@ pub use unpack::{Malformed, footprint, unpack_message};
 
 /// The tags of PackStream's structures.
 mod tag {
+    use kotoba_graph::value::CoordinateType;
+
     pub const NODE: u8 = b'N';
     pub const RELATIONSHIP: u8 = b'R';
     pub const UNBOUND_RELATIONSHIP: u8 = b'r';
@@ -36,4 +39,18 @@ mod tag {
     pub const DURATION: u8 = b'E';
     pub const POINT_2D: u8 = b'X';
     pub const POINT_3D: u8 = b'Y';
+    pub const VECTOR: u8 = b'V';
+    /// A server sends this in place of a value that the connection's version has no type for.
+    pub const UNSUPPORTED: u8 = b'?';
+    /// A UUID is no structure, but this marker and 16 bytes.
+    pub const UUID_MARKER: u8 = 0xe0;
+    /// The first field of a vector is one of these markers.
+    pub const COORDINATE_TYPES: [(u8, CoordinateType); 6] = [
+        (0xc8, CoordinateType::Integer8),
+        (0xc9, CoordinateType::Integer16),
+        (0xca, CoordinateType::Integer32),
+        (0xcb, CoordinateType::Integer64),
+        (0xc6, CoordinateType::Float32),
+        (0xc1, CoordinateType::Float64),
+    ];
 }

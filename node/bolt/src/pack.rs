@@ -9,7 +9,7 @@ use kotoba_graph::value::{DateTime, Value};
 use crate::chunk::write_chunks;
 use crate::handshake::Dialect;
 use crate::request::Metadata;
-use crate::tag;
+use crate::{status, tag};
 
 pub(crate) const SUCCESS: u8 = 0x70;
 pub(crate) const RECORD: u8 = 0x71;
@@ -31,19 +31,6 @@ pub struct Packer {
     message: Vec<u8>,
 }
 
-/// The standard's class of a failure, by the last part of its code.
-fn gql_status(code: &str) -> (&'static str, &'static str) {
-    match code.rsplit('.').next() {
-        Some("SyntaxError") => ("42001", "error: syntax error or access rule violation - invalid syntax"),
-        Some("TypeError" | "ArgumentError" | "ArithmeticError" | "ConstraintValidationFailed") => {
-            ("22000", "error: data exception")
-        }
-        Some("Outdated") => ("40000", "error: transaction rollback"),
-        Some("TransactionCommitFailed") => ("40003", "error: transaction rollback - statement completion unknown"),
-        _ => ("50N42", "error: general processing exception"),
-    }
-}
-
 impl Packer {
     pub fn new(dialect: Dialect) -> Self {
         let message = Vec::new();
@@ -56,19 +43,9 @@ impl Packer {
             Answer::Success(metadata) => self.structure(SUCCESS, 1).map(metadata, Self::value),
             Answer::Record(cells) => self.structure(RECORD, 1).list(cells, Self::cell),
             Answer::Ignored => self.structure(IGNORED, 0),
-            Answer::Failure { code, message } if self.dialect.has_gql_errors => {
-                let (status, description) = gql_status(code);
-                let entries = [
-                    ("neo4j_code", code),
-                    ("message", message),
-                    ("gql_status", status),
-                    ("description", description),
-                ];
-                self.structure(FAILURE, 1).sized(0xa0, 0xd8, entries.len());
-                entries
-                    .into_iter()
-                    .fold(&mut *self, |packer, (key, text)| packer.text(key).text(text))
-            }
+            Answer::Failure { code, message } if self.dialect.has_gql_errors => self
+                .structure(FAILURE, 1)
+                .map(&status::failure(code, message), Self::value),
             Answer::Failure { code, message } => self
                 .structure(FAILURE, 1)
                 .sized(0xa0, 0xd8, 2)
@@ -135,6 +112,11 @@ impl Packer {
         self
     }
 
+    fn byte_array(&mut self, bytes: &[u8]) -> &mut Self {
+        self.sized(0, 0xcc, bytes.len()).message.extend(bytes);
+        self
+    }
+
     fn list<T>(&mut self, elements: &[T], element: impl for<'a> Fn(&'a mut Self, &T) -> &'a mut Self) -> &mut Self {
         elements.iter().fold(self.sized(0x90, 0xd4, elements.len()), element)
     }
@@ -158,10 +140,19 @@ impl Packer {
             Value::Integer(integer) => self.integer(*integer),
             Value::Float(float) => self.float(*float),
             Value::String(text) => self.text(text),
-            Value::Bytes(bytes) => {
-                self.sized(0, 0xcc, bytes.len()).message.extend(bytes);
-                self
+            Value::Bytes(bytes) => self.byte_array(bytes),
+            Value::Vector(vector) if self.dialect.has_vectors => {
+                let mut types = tag::COORDINATE_TYPES.into_iter();
+                let (marker, _) = types
+                    .find(|(_, own)| *own == vector.coordinate_type)
+                    .expect("each type has a marker");
+                self.structure(tag::VECTOR, 2)
+                    .byte_array(&[marker])
+                    .byte_array(&vector.bytes)
             }
+            Value::Vector(vector) => self.value(&vector.to_list()),
+            Value::Uuid(uuid) if self.dialect.has_uuids => self.bytes(tag::UUID_MARKER, &uuid.0),
+            Value::Uuid(uuid) => self.text(&uuid.to_string()),
             Value::Link(cid) => self.text(&cid.to_string()),
             Value::List(values) => self.list(values, Self::value),
             Value::Map(entries) => self.map(entries, Self::value),

@@ -48,7 +48,8 @@ impl Reply {
 }
 
 fn failure(mut metadata: Metadata) -> Option<Reply> {
-    match (metadata.remove("code")?, metadata.remove("message")?) {
+    let code = metadata.remove("code").or_else(|| metadata.remove("neo4j_code"))?;
+    match (code, metadata.remove("message")?) {
         (Value::String(code), Value::String(message)) => Some(Reply::Failure { code, message }),
         _ => None,
     }

@@ -111,3 +111,14 @@ fn the_first_proposal_that_is_spoken_wins() {
     assert_eq!(negotiate(&[[0, 0, 1, 4], [0, 0, 0, 4]]), Some(Version(4, 1)));
     assert_eq!(negotiate(&[[0, 0, 0, 4], [0, 0, 0, 3]]), None);
 }
+
+#[test]
+fn a_client_that_prefers_the_manifest_gets_all_versions() {
+    let manifest = Version::manifest_for([[0, 0, 0, 9], crate::MANIFEST, [0, 8, 8, 5]].as_flattened()).unwrap();
+    assert_eq!(manifest[..13], [0, 0, 1, 0xff, 14, 0, 0, 1, 6, 0, 0, 0, 6]);
+    assert_eq!(manifest[5 + 14 * 4..], [0]);
+    assert_eq!(
+        Version::manifest_for([[0, 8, 8, 5], crate::MANIFEST].as_flattened()),
+        None
+    );
+}

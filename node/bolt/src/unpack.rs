@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use kotoba_graph::value::zone::{offset_in_zone, offsets_of_local_time};
-use kotoba_graph::value::{Date, DateTime, Duration, LocalDateTime, LocalTime, Point, Time, Value};
+use kotoba_graph::value::{Date, DateTime, Duration, LocalDateTime, LocalTime, Point, Time, Uuid, Value, Vector};
 
 use crate::tag;
 
@@ -116,6 +116,9 @@ impl<'a> Unpacker<'a> {
             0x90..=0x9f | 0xd4..=0xd6 => Head::List(size),
             0xa0..=0xaf | 0xd8..=0xda => Head::Map(size),
             0xb0..=0xbf => Head::Structure(self.take(1)?[0], size),
+            tag::UUID_MARKER => Head::Scalar(Value::Uuid(Uuid(
+                self.take(16)?.try_into().map_err(|_| Malformed::Length)?,
+            ))),
             _ => return Err(Malformed::Marker(marker)),
         })
     }
@@ -182,6 +185,12 @@ fn structure(tag: u8, fields: &[Value]) -> Option<Value> {
         }
         (tag::POINT_2D, &[Integer(srid), Float(x), Float(y)]) => point(srid, x, y, None)?,
         (tag::POINT_3D, &[Integer(srid), Float(x), Float(y), Float(z)]) => point(srid, x, y, Some(z))?,
+        (tag::VECTOR, [Value::Bytes(marker), Value::Bytes(bytes)]) => Value::Vector(Vector {
+            coordinate_type: tag::COORDINATE_TYPES.iter().find(|(own, _)| *marker == [*own])?.1,
+            bytes: bytes.clone(),
+        }),
+        // Before Bolt 6, a server sends such a map itself.
+        (tag::UNSUPPORTED, [name, _, _, _]) => Value::Map([("originalType".to_owned(), name.clone())].into()),
         (_, [Integer(seconds), Integer(nanoseconds), zone]) => {
             Value::DateTime(date_time(tag, *seconds, *nanoseconds, zone)?)
         }

@@ -5,7 +5,7 @@ use std::io;
 use std::time::Duration;
 
 use futures::FutureExt;
-use kotoba_bolt::{Dechunker, MAGIC, Metadata, Packer, Piece, Reply, Version};
+use kotoba_bolt::{Dechunker, MAGIC, MANIFEST, Metadata, Packer, Piece, Reply, Version};
 use kotoba_graph::value::Value;
 use kotoba_proto::Credentials;
 use kotoba_tls::{Protocol, explain};
@@ -20,8 +20,8 @@ pub const BEGIN: u8 = 0x11;
 pub const COMMIT: u8 = 0x12;
 pub const PULL: u8 = 0x3f;
 pub const ROUTE: u8 = 0x66;
-/// These propose the versions 5.4 down to 5.0, and then 4.4.
-const PROPOSALS: [[u8; 4]; 4] = [[0, 4, 4, 5], [0, 0, 4, 4], [0; 4], [0; 4]];
+/// These propose a list of the server's versions, then the versions 5.4 down to 5.0, and then 4.4.
+const PROPOSALS: [[u8; 4]; 4] = [MANIFEST, [0, 4, 4, 5], [0, 0, 4, 4], [0; 4]];
 const FIRST_WITH_BOLT_AGENT: Version = Version(5, 3);
 const OPEN_WITHIN: Duration = Duration::from_secs(3);
 /// A login may wait behind a wrong one.
@@ -67,6 +67,34 @@ pub fn strings(list: Option<&Value>) -> Vec<String> {
     values.iter().filter_map(string).collect()
 }
 
+fn no_common_version() -> io::Error {
+    io::Error::other("the server speaks none of Bolt 4.4 to 6.1")
+}
+
+/// Reads the list of the server's versions, and answers with the newest one that is spoken here.
+async fn choose_version(stream: &mut Box<dyn Transport>) -> io::Result<Version> {
+    let mut newest = None;
+    for _ in 0..read_varint(stream).await? {
+        newest = newest.max(Version::negotiate(&stream.read_u32().await?.to_be_bytes()));
+    }
+    let _capabilities = read_varint(stream).await?;
+    let version = newest.ok_or_else(no_common_version)?;
+    stream.write_all(&[&version.to_bytes()[..], &[0]].concat()).await?;
+    Ok(version)
+}
+
+async fn read_varint(stream: &mut Box<dyn Transport>) -> io::Result<u64> {
+    let mut number = 0;
+    for shift in (0..u64::BITS).step_by(7) {
+        let byte = stream.read_u8().await?;
+        number |= u64::from(byte & 0x7f) << shift;
+        if byte < 0x80 {
+            return Ok(number);
+        }
+    }
+    Err(io::Error::other("this port does not speak Bolt"))
+}
+
 impl Connection {
     /// Fails with [`io::ErrorKind::PermissionDenied`] where a certificate or the login is refused.
     pub async fn open(address: &str, credentials: &Credentials, program: &str) -> io::Result<Self> {
@@ -87,7 +115,8 @@ impl Connection {
         let version = match (stream.read_exact(&mut agreed).await.map_err(explain), agreed) {
             (Err(refusal), _) if refusal.kind() == io::ErrorKind::PermissionDenied => return Err(refusal),
             (Ok(_), [0, 0, minor @ 0..=4, major @ 5] | [0, 0, minor @ 4, major @ 4]) => Version(major, minor),
-            (Ok(_), [0, 0, 0, 0]) => return Err(io::Error::other("the server speaks none of Bolt 4.4 to 5.4")),
+            (Ok(_), MANIFEST) => choose_version(&mut stream).await?,
+            (Ok(_), [0, 0, 0, 0]) => return Err(no_common_version()),
             _ => return Err(io::Error::other("this port does not speak Bolt")),
         };
         Ok(Connection {

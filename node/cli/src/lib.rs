@@ -228,6 +228,13 @@ impl Command {
             credentials,
             ..client.clone()
         };
+        let copies_values = match &self {
+            Command::Export(args) => args.keeps_types(),
+            other => matches!(other, Command::Load(_) | Command::Migrate(_)),
+        };
+        if copies_values {
+            client.credentials = client.credentials.with_tagged_values();
+        }
         if let Some(name) = &client.database {
             client.credentials = client.credentials.clone().with_database(name)?;
             self.check_database(&client).await?;

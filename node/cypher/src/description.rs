@@ -7,11 +7,12 @@ use kotoba_graph::count::Counted;
 use serde::{Deserialize, Serialize};
 
 use crate::command::Command;
+use crate::datum::Datum;
 use crate::fragment::Placement;
 use crate::plan::{
-    Callee, Column, Count, Creation, Hop, Lookup, Operator, Part, Plan, Probe, Source, Update, identity,
+    Callee, Column, Count, Creation, Expr, Hop, Lookup, Operator, Part, Plan, Probe, Source, Update, identity,
 };
-use crate::syntax::tree::{Direction, Mode, Selector};
+use crate::syntax::tree::{Direction, Mode, PathMode, Selector};
 
 /// A description is as deep as its plan is long, and drivers read it recursively.
 pub const MAX_OPERATORS: usize = 200;
@@ -261,12 +262,28 @@ fn source_words(source: &Source) -> (&'static str, String) {
         Source::Join(_) => ("ValueHashJoin", String::new()),
         Source::Degree(hop) => ("Degree", arrow(hop)),
         Source::DistinctEnds(hop) => ("VarLengthExpand(Pruning,BFS)", arrow(hop)),
-        Source::Paths(search) => match search.selector {
-            Some(Selector { count, of_groups }) => (
-                "StatefulShortestPath",
-                format!("SHORTEST {count}{}", if of_groups { " GROUPS" } else { "" }),
-            ),
-            None => ("Repeat(Trail)", String::new()),
+        Source::Paths(search) => match &search.selector {
+            Some(Selector { count, of_groups }) => {
+                let count = match count {
+                    Expr::Constant(Datum::Integer(count)) => count.to_string(),
+                    _ => "$…".to_owned(),
+                };
+                let groups = if *of_groups { " GROUPS" } else { "" };
+                ("StatefulShortestPath", format!("SHORTEST {count}{groups}"))
+            }
+            None => {
+                let name = match search.mode {
+                    PathMode::Walk => "Repeat(Walk)",
+                    PathMode::Trail => "Repeat(Trail)",
+                    PathMode::Acyclic => "Repeat(Acyclic)",
+                };
+                let details = if search.filter.is_some() {
+                    "pruned by allReduce"
+                } else {
+                    ""
+                };
+                (name, details.to_owned())
+            }
         },
         Source::Incident(incident) => ("RelationshipTypeScan", arrow_of(incident.direction, &incident.types)),
         Source::Count(count) => count_words(count),

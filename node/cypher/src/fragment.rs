@@ -143,6 +143,10 @@ impl PartialResult {
         self.memory
     }
 
+    pub fn has_vector_or_uuid(&self) -> bool {
+        self.rows.iter().flatten().any(Field::has_vector_or_uuid)
+    }
+
     /// Returns none if the rows hold an entity that exists only in the fragment's run.
     pub fn with_rows(mut self, rows: Vec<Vec<Cell>>) -> Option<Self> {
         for row in rows {
@@ -186,11 +190,21 @@ impl Field {
         })
     }
 
+    fn has_vector_or_uuid(&self) -> bool {
+        match self {
+            Field::Value(value) => value.has_vector_or_uuid(),
+            Field::List(fields) => fields.iter().any(Field::has_vector_or_uuid),
+            Field::Map(entries) => entries.values().any(Field::has_vector_or_uuid),
+            Field::Node(_) | Field::Edge(..) | Field::Path(..) => false,
+        }
+    }
+
     fn memory(&self) -> usize {
         let of_locator = |locator: &Locator| size_of::<(EntityId, Locator)>() + locator.edge_type.len();
         let inside = match self {
             Field::Value(Value::String(text)) => text.len(),
             Field::Value(Value::Bytes(bytes)) => bytes.len(),
+            Field::Value(Value::Vector(vector)) => vector.bytes.len(),
             Field::Value(_) | Field::Node(_) => 0,
             Field::List(fields) => fields.iter().map(Field::memory).sum(),
             Field::Map(entries) => entries.iter().map(|(key, field)| key.len() + 2 * field.memory()).sum(),

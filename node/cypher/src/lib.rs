@@ -21,6 +21,7 @@ mod error;
 mod fragment;
 mod function;
 mod hashed;
+mod language;
 mod mention;
 mod meter;
 mod optimize;
@@ -42,14 +43,15 @@ pub use error::{Error, ErrorKind};
 pub use fragment::{Fragment, PartialResult, Placement};
 use kotoba_graph::cell;
 use kotoba_graph::schema::Schema;
+pub use language::Language;
 pub use mention::{Mention, Mentioned, Position};
 pub use meter::MemoryPool;
 pub use optimize::{Planning, Rules};
 pub use plan::{Effect, Plan};
 pub use procedure::{Procedure, Procedures};
 pub use run::{
-    BatchOutcome, DeferredReads, Environment, Handle, Listing, LocalRead, Neighbourhoods, Reply, Request, Run, Step,
-    TextRequest, UniqueHolder, User,
+    BatchOutcome, DeferredReads, Environment, Handle, Listing, LocalRead, Neighbourhoods, OnFailure, Reply, Request,
+    Run, Step, TextRequest, UniqueHolder, User,
 };
 pub use statistics::{SAMPLE_NODES, Sample, Statistics};
 pub use syntax::{MAX_TEXT_BYTES, leading_database, without_literals};
@@ -81,10 +83,11 @@ fn compile_nested(
     planning: Planning,
     nesting: Option<&plan::Nesting>,
 ) -> Result<Plan, Error> {
-    let planned = syntax::parse(text).and_then(|(statement, database)| {
+    let planned = syntax::parse(text).and_then(|(statement, preamble)| {
         let plan = bind::bind(&statement, procedures, planning.max_bytes, nesting)?;
         Ok(Plan {
-            database,
+            database: preamble.database,
+            language: preamble.language,
             ..optimize::optimize(plan, planning)?
         })
     });

@@ -56,6 +56,9 @@ pub struct QueryLimits {
     pub rules: kotoba_cypher::Rules,
     /// Whether Cypher statements cache what they read of partitions that have no copy on their member.
     pub remote_cache: bool,
+    /// A statement without the prefix `CYPHER` has this version.
+    pub default_language: kotoba_cypher::Language,
+    pub neo4j_version: crate::Neo4jVersion,
 }
 
 impl Default for QueryLimits {
@@ -66,6 +69,8 @@ impl Default for QueryLimits {
             is_memory_fixed: false,
             rules: kotoba_cypher::Rules::default(),
             remote_cache: true,
+            default_language: kotoba_cypher::Language::default(),
+            neo4j_version: crate::Neo4jVersion::default(),
             slow: Some(Duration::from_secs(1)),
         }
     }
@@ -80,6 +85,8 @@ pub struct QueryRequest {
     pub cursor: Vec<u8>,
     pub reading: Reading,
     pub count_only: bool,
+    /// The client wants vectors and UUIDs as tagged maps. This only affects [`Part::encode`].
+    pub wants_tags: bool,
 }
 
 /// Why a query ended without its last row.
@@ -133,7 +140,7 @@ pub struct RowBatch {
 
 /// A batch in a protocol's own form. It is encoded where the query runs, so a long one takes no time of the runtime for that.
 pub trait Part: Sized + Send + 'static {
-    fn encode(batch: RowBatch) -> Result<Self, QueryError>;
+    fn encode(batch: RowBatch, wants_tags: bool) -> Result<Self, QueryError>;
 }
 
 /// Where the parts of an answer go.
@@ -178,6 +185,7 @@ struct RunningQuery<'a, P> {
     /// Of a short query, until it has read all.
     short_grant: Option<Grant>,
     parts: &'a Parts<P>,
+    wants_tags: bool,
 }
 
 impl<P: Part> RunningQuery<'_, P> {
@@ -359,7 +367,7 @@ impl<P: Part> RunningQuery<'_, P> {
                 cursor: cursor.unwrap_or_default(),
                 buffer: buffer.clone(),
             };
-            let part = P::encode(part)?;
+            let part = P::encode(part, self.wants_tags)?;
             self.parts.send(Ok(part)).await.map_err(|_| QueryError::Gone)?;
         }
     }

@@ -139,6 +139,7 @@ fn value_bytes(value: &Value, map_bytes: usize) -> usize {
     match value {
         Value::String(text) => text.len(),
         Value::Bytes(bytes) => bytes.len(),
+        Value::Vector(vector) => vector.bytes.len(),
         Value::List(values) => {
             size_of_val(values.as_slice()) + values.iter().map(|value| value_bytes(value, map_bytes)).sum::<usize>()
         }

@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 
 use crate::value::{
-    DateTime, Duration, MAX_DAYS, MAX_OFFSET_SECONDS, MAX_SECONDS, NANOSECONDS_PER_DAY, NANOSECONDS_PER_SECOND,
-    Properties, Value,
+    DateTime, Duration, InvalidVector, MAX_DAYS, MAX_OFFSET_SECONDS, MAX_SECONDS, NANOSECONDS_PER_DAY,
+    NANOSECONDS_PER_SECOND, Properties, Value,
 };
 
 /// A whole entity in its canonical form. It bounds log entries, messages and the memory of a page.
@@ -25,6 +25,9 @@ pub const MAX_NAME_BYTES: usize = 256;
 pub const MAX_LABELS: usize = 64;
 /// Properties of one entity.
 pub const MAX_PROPERTIES: usize = 1_024;
+
+/// The refusal of a value for which [`Value::has_vector_or_uuid`] is true, in a cluster below format level 3.
+pub const NEEDS_UPGRADE: &str = "vectors and UUIDs cannot be stored or sent to other members until the upgrade is finished: see `kotoba upgrade status`";
 
 /// A node, an edge or a value breaks a limit.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -84,6 +87,8 @@ pub enum Fault {
     Offset,
     #[error("has a zone name of {0} bytes: give it 1 to {MAX_NAME_BYTES}, or none")]
     Zone(usize),
+    #[error("is invalid: {0}")]
+    Vector(InvalidVector),
 }
 
 /// Checks all that a node holds, but for its size as a whole, which [`check_size`] does on the canonical form.
@@ -156,7 +161,8 @@ pub fn shortened(name: &str) -> String {
 pub fn check_value(value: &Value, depth: usize) -> Result<(), Fault> {
     match value {
         Value::Null | Value::Boolean(_) | Value::Integer(_) | Value::Float(_) => Ok(()),
-        Value::Link(_) | Value::Point(_) => Ok(()),
+        Value::Link(_) | Value::Point(_) | Value::Uuid(_) => Ok(()),
+        Value::Vector(vector) => vector.check().map_err(Fault::Vector),
         Value::String(text) => ensure(text.len() <= MAX_TEXT_BYTES, Fault::Text(text.len())),
         Value::Bytes(bytes) => ensure(bytes.len() <= MAX_TEXT_BYTES, Fault::Text(bytes.len())),
         Value::List(values) => {

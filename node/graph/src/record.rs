@@ -37,7 +37,7 @@ pub enum Format {
 }
 
 /// One version of a node.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct NodeRecord {
     pub labels: BTreeSet<String>,
     /// Invariant: none is null.
@@ -46,7 +46,7 @@ pub struct NodeRecord {
 }
 
 /// One version of an edge; its type and ends are in its key.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct EdgeRecord {
     /// Invariant: none is null.
     pub properties: Properties,
@@ -103,7 +103,7 @@ impl NodeRecord {
     }
 
     pub fn encode(&self) -> Vec<u8> {
-        encode(self)
+        encode(&(&self.labels, PropertiesRef::from(&self.properties), self.cid))
     }
 
     pub fn decode(id: EntityId, bytes: &[u8]) -> Result<Self, Error> {
@@ -188,7 +188,7 @@ impl EdgeRecord {
     }
 
     pub fn encode(&self) -> Vec<u8> {
-        encode(self)
+        encode(&(PropertiesRef::from(&self.properties), self.cid))
     }
 
     pub fn decode(id: EntityId, locator: &Locator, bytes: &[u8]) -> Result<Self, Error> {
@@ -268,6 +268,11 @@ pub fn pack(key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
     };
     bytes[0] = PACKED_FORMAT;
     Some(bytes)
+}
+
+/// Returns whether the value of a key is a record that members below format level 3 cannot read.
+pub fn has_vector_or_uuid(key: &[u8], value: &[u8]) -> bool {
+    RecordRef::at_key(key, value).is_ok_and(|(_, record)| Value::Map((&record.properties).into()).has_vector_or_uuid())
 }
 
 /// Returns the content id of the record at a key. It is the same in all formats.

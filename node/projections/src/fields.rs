@@ -46,6 +46,7 @@ pub fn bytes_of(value: &Value) -> usize {
         + match value {
             Value::String(text) => text.len(),
             Value::Bytes(bytes) => bytes.len(),
+            Value::Vector(vector) => vector.bytes.len(),
             Value::List(elements) => elements.iter().map(bytes_of).sum(),
             Value::Map(entries) => {
                 let of_entries = entries.iter().map(|(key, value)| key.len() + bytes_of(value));

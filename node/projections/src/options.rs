@@ -254,5 +254,7 @@ pub fn type_name(value: &Value) -> &'static str {
         Value::DateTime(_) => "DateTime",
         Value::Duration(_) => "Duration",
         Value::Point(_) => "Point",
+        Value::Vector(_) => "Vector",
+        Value::Uuid(_) => "UUID",
     }
 }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use kotoba_cli::CliError;
 
-use crate::config::{ImportSettings, ListenSettings};
+use crate::config::{ImportSettings, ListenSettings, QuerySettings};
 use crate::listen::ListenError;
 
 /// Enough to see zones, moves and failures; more members in one process only share its CPU.
@@ -39,6 +39,8 @@ pub struct DevArgs {
     pub keep: bool,
     #[command(flatten)]
     pub import: ImportSettings,
+    #[command(flatten)]
+    pub queries: QuerySettings,
 }
 
 impl DevArgs {
@@ -64,13 +66,20 @@ pub(super) async fn run(args: DevArgs) -> Result<(), CliError> {
         .map_err(|problem| CliError::Usage(format!("--address {problem}")))?;
     let home = |name| std::env::var_os(name).map(PathBuf::from);
     let kept = args.kept_data_dir(home("XDG_DATA_HOME").as_deref(), home("HOME").as_deref())?;
-    crate::dev::run(args.members, args.address, args.allowed_origins, args.import, kept)
-        .await
-        .map_err(|error| match error.downcast::<ListenError>() {
-            Ok(taken) => taken.chosen_by("address").into(),
-            Err(other) => other,
-        })
-        .map_err(|error| CliError::Refused(format!("{error:#}")))
+    crate::dev::run(
+        args.members,
+        args.address,
+        args.allowed_origins,
+        args.import,
+        args.queries,
+        kept,
+    )
+    .await
+    .map_err(|error| match error.downcast::<ListenError>() {
+        Ok(taken) => taken.chosen_by("address").into(),
+        Err(other) => other,
+    })
+    .map_err(|error| CliError::Refused(format!("{error:#}")))
 }
 
 #[cfg(test)]
@@ -83,6 +92,7 @@ mod tests {
             address: ([127, 0, 0, 1], 7600).into(),
             allowed_origins: Vec::new(),
             import: Default::default(),
+            queries: Default::default(),
             data_dir: None,
             keep,
         }

@@ -45,7 +45,7 @@ Exit codes: 0 success, 1 refused or not found, 2 usage error, 3 cluster unreacha
 #[derive(Debug, Subcommand)]
 pub enum Command {
     Serve(Box<serve::ServeArgs>),
-    Dev(dev::DevArgs),
+    Dev(Box<dev::DevArgs>),
     #[command(flatten)]
     Client(Box<kotoba_cli::Command>),
     Config(config::ConfigArgs),
@@ -71,7 +71,7 @@ impl Command {
     async fn run(self, client: &ClientArgs, output: &mut Output<BufWriter<Stdout>>) -> Result<(), CliError> {
         match self {
             Command::Serve(args) => serve::run(*args).await,
-            Command::Dev(args) => dev::run(args).await,
+            Command::Dev(args) => dev::run(*args).await,
             Command::Client(command) => command.run(client, &host::ThisProgram, output).await,
             Command::Config(args) => config::run(args, output),
             Command::Completion(args) => completion::run(args),

@@ -277,7 +277,16 @@ impl QuerySettings {
             LEAST_QUERY_MIB..=MOST_MIB,
         )?;
         in_range("queries.max_rows", self.max_rows, 1..=u64::MAX)?;
+        let language = self.default_language.unwrap_or(default.default_language.number());
+        let neo4j_version = self.neo4j_version.as_deref().unwrap_or(default.neo4j_version.setting());
         Ok(QueryLimits {
+            default_language: language
+                .to_string()
+                .parse()
+                .map_err(|_| Impossible::new("queries.default_language", "must be 5 or 25"))?,
+            neo4j_version: neo4j_version
+                .parse()
+                .map_err(|rule| Impossible::new("queries.neo4j_version", rule))?,
             max_rows: self.max_rows.unwrap_or(default.max_rows),
             is_memory_fixed: memory.is_some(),
             remote_cache: self.remote_cache.unwrap_or(default.remote_cache),
@@ -561,6 +570,8 @@ mod tests {
             ),
             ("queries.max_rows = 0", "queries.max_rows"),
             ("queries.disabled_rules = \"joins\"", "queries.disabled_rules"),
+            ("queries.default_language = 7", "queries.default_language"),
+            ("queries.neo4j_version = \"4.4\"", "queries.neo4j_version"),
             ("queries.memory_mib = 1", "queries.memory_mib"),
             ("log.filter = \"=?=\"", "log.filter"),
         ];

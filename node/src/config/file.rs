@@ -380,6 +380,23 @@ pub struct QuerySettings {
         env = "KOTOBA_QUERY_DISABLED_RULES"
     )]
     pub disabled_rules: Option<String>,
+    /// Version of Cypher for statements without the prefix CYPHER: 5 or 25. Both versions accept the same syntax
+    #[arg(
+        id = "queries.default_language",
+        long = "query-default-language",
+        value_name = "VERSION",
+        env = "KOTOBA_QUERY_DEFAULT_LANGUAGE"
+    )]
+    pub default_language: Option<u32>,
+    /// Version of Neo4j that clients are told: 5.26.0, 2026.08.0 or auto. With auto, it is 2026.08.0 unless the cluster
+    /// was founded by a release before 0.4
+    #[arg(
+        id = "queries.neo4j_version",
+        long = "neo4j-version",
+        value_name = "VERSION",
+        env = "KOTOBA_NEO4J_VERSION"
+    )]
+    pub neo4j_version: Option<String>,
     /// Log a Cypher statement that takes at least this long, without its parameters. 0 turns the log off
     #[arg(
         id = "queries.slow_ms",

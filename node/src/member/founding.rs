@@ -14,8 +14,8 @@ use kotoba_proto::v1::AssignRequest;
 use kotoba_state::ids::{MemberId, ReplicaId};
 use kotoba_state::meta::driver::PARTITIONS_PER_MEMBER;
 use kotoba_state::meta::{
-    Answer, Command, FirstMember, GrowthCommand, LEVEL_OF_BLOCKS, LEVEL_OF_GATHERED_LEADERS, LEVEL_OF_ONE_PARTITION,
-    LEVEL_OF_SCALING, SAFE_REPLICATION_FACTOR, Scale,
+    Answer, Command, FirstMember, GrowthCommand, LEVEL_OF_BLOCKS, LEVEL_OF_CYPHER_25, LEVEL_OF_GATHERED_LEADERS,
+    LEVEL_OF_ONE_PARTITION, LEVEL_OF_SCALING, SAFE_REPLICATION_FACTOR, Scale,
 };
 use kotoba_state::placement::{Candidate, USUAL_PARTITIONS, choose_voters};
 use kotoba_tls::Connector;
@@ -289,6 +289,11 @@ async fn try_finish(running: &MemberRuntime, founding: &Founding, gathers_leader
         .initialize(voters)
         .await
         .map_err(|error| error.to_string())?;
+    if founding.level >= LEVEL_OF_CYPHER_25 {
+        let note = Command::NoteFoundingLevel(founding.level);
+        let noted = running.meta_client.propose(&note, ASSIGN_TIMEOUT).await;
+        noted.map_err(|error| error.to_string())?;
+    }
     let answer = running.meta_client.propose(&founding.command, ASSIGN_TIMEOUT).await;
     match answer.map_err(|error| error.to_string())? {
         Answer::Done => {}

@@ -23,6 +23,7 @@ use kotoba_state::meta::{Actions, Command};
 use kotoba_state::placement::VIRTUAL_NODES;
 use kotoba_transaction::ReadError;
 use kotoba_transaction::completion::run_to_completion;
+use kotoba_wire::Encoding;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
@@ -87,6 +88,14 @@ impl ClusterService for ClientEndpoint {
         let route = self.route(request.metadata());
         let (_, admitted, request) = request.into_parts();
         let request = convert::operation_request(request).map_err(invalid)?;
+        if !gateway.knows_vectors()
+            && request
+                .operations
+                .iter()
+                .any(|operation| operation.has_vector_or_uuid())
+        {
+            return Err(status(Kind::Refused, kotoba_graph::limits::NEEDS_UPGRADE));
+        }
         // Runs on where the client goes away: a commit must not be cut off in the middle.
         let outcome = run_to_completion(async move { gateway.execute(client_of(&admitted), request).await }).await;
         let outcome = outcome.map_err(|error| status(Kind::UnknownOutcome, error.to_string()))?;
@@ -119,6 +128,7 @@ impl ClusterService for ClientEndpoint {
                         admitted,
                         statement,
                         reading,
+                        encoding_of(&headers),
                     ))
                     .await?,
                 )));
@@ -131,6 +141,7 @@ impl ClusterService for ClientEndpoint {
             order: convert::order(request.order_by),
             cursor: request.cursor.into(),
             count_only: request.count_only,
+            wants_tags: encoding_of(&headers) == Encoding::Tagged,
         };
         let gateway = self.database(&headers, &admitted, Actions::READING).await?;
         let (authorized, database) = (caller_of(&admitted)?.clone(), gateway.database_name().to_owned());
@@ -153,6 +164,7 @@ impl ClusterService for ClientEndpoint {
         let gateway = self
             .database(request.metadata(), request.extensions(), Actions::READING)
             .await?;
+        let encoding = encoding_of(request.metadata());
         let (client, request) = (client_of(request.extensions()), request.into_inner());
         let subject = convert::subject(&request).map_err(invalid)?;
         let as_of = Some(Timestamp(request.as_of)).filter(|at| at.0 > 0);
@@ -164,7 +176,7 @@ impl ClusterService for ClientEndpoint {
             .map_err(busy)?;
         // Waits while the client has too much unread.
         drop(admission.buffers.take(client, 1).await.map_err(busy)?);
-        on_own_thread(history(gateway, subject, as_of, request.limit)).await
+        on_own_thread(history(gateway, subject, as_of, request.limit, encoding)).await
     }
 
     async fn get_status(&self, _: Request<GetStatusRequest>) -> Answer<GetStatusResponse> {
@@ -224,16 +236,27 @@ impl ClusterService for ClientEndpoint {
     }
 }
 
+fn encoding_of(headers: &MetadataMap) -> Encoding {
+    match headers.get(kotoba_proto::calls::TAGGED_VALUES_KEY) {
+        Some(value) if value == "true" => Encoding::Tagged,
+        _ => Encoding::Plain,
+    }
+}
+
 async fn history(
     gateway: Arc<Gateway>,
     subject: Subject,
     as_of: Option<Timestamp>,
     limit: u32,
+    encoding: Encoding,
 ) -> Answer<GetHistoryResponse> {
     let history = gateway.history(subject, as_of, limit).await;
     let history = history.map_err(query_status)?;
     let version = |(at, row): (Timestamp, Option<Row>)| {
-        let row = row.as_ref().map(kotoba_wire::row_message).transpose();
+        let row = row
+            .as_ref()
+            .map(|row| kotoba_wire::row_message(row, encoding))
+            .transpose();
         let row = row.map_err(|error| Status::internal(error_chain(&error)))?;
         Ok(Version { timestamp: at.0, row })
     };

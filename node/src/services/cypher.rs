@@ -11,6 +11,7 @@ use kotoba_proto::encoded::ExecuteQueryResponse;
 use kotoba_proto::error::status;
 use kotoba_proto::v1::error_detail::Kind;
 use kotoba_proto::v1::{Cypher, Record, Summary};
+use kotoba_wire::{Encoding, cell_message};
 use prost::Message;
 use tonic::Status;
 use tonic::codegen::http::Extensions;
@@ -27,6 +28,7 @@ struct Answering {
     /// Until they are sent.
     columns: Vec<String>,
     rows: u64,
+    encoding: Encoding,
     /// Hold the memory of the request.
     _admitted: Extensions,
 }
@@ -38,6 +40,7 @@ pub async fn execute(
     admitted: Extensions,
     cypher: Cypher,
     reading: Reading,
+    encoding: Encoding,
 ) -> Result<impl Stream<Item = Result<ExecuteQueryResponse, Status>> + Send, Status> {
     let statement = Statement {
         bytes: cypher.encoded_len(),
@@ -61,6 +64,7 @@ pub async fn execute(
         admission,
         columns,
         rows: 0,
+        encoding,
         _admitted: admitted,
     };
     Ok(futures::stream::try_unfold(answering, |mut answering| async {
@@ -91,7 +95,7 @@ Failure::new(code::TOO_LARGE, message)
     fn message(&mut self, Page { rows, summary, .. }: Page) -> ExecuteQueryResponse {
         self.rows += rows.len() as u64;
         let record = |row: &Vec<_>| Record {
-            cells: row.iter().map(kotoba_wire::cell_message).collect(),
+            cells: row.iter().map(|cell| cell_message(cell, self.encoding)).collect(),
         };
         ExecuteQueryResponse {
             columns: std::mem::take(&mut self.columns),

@@ -20,6 +20,11 @@ pub fn rows(caller: &Caller) -> Vec<Vec<Value>> {
             "Whether tools may send usage data.",
         ),
         (
+            "db.query.default_language",
+            format!("CYPHER_{}", config.queries.default_language.number()),
+            "The version of a statement without the prefix CYPHER.",
+        ),
+        (
             "dbms.security.auth_enabled",
             caller.cluster_has_logins().to_string(),
             "Whether a login gives more rights.",

@@ -41,6 +41,10 @@ public class Check {
                     Values.isoDuration(1, 2, 3, 4), Values.point(4979, 13.4, 52.5, 34))) {
                 expect(one(routed, "CREATE (n {v: $v}) RETURN n", v).get("v"), Values.value(v));
             }
+            // The values keep their types only over Bolt 6.1.
+            var typed = "[vector([1.5], 1, FLOAT32), uuid(1, 2)]";
+            var wanted = System.getenv("DRIVER_VERSION").startsWith("5.") ? "[[1.5], toString(uuid(1, 2))]" : typed;
+            expect(one(routed, "RETURN $v = " + wanted, one(direct, "RETURN " + typed, 0)).asBoolean(), true);
             var path = one(direct, "CREATE p = (:A)-[:T]->(:B)<-[:U]-(:C {v: $v}) RETURN p", 1).asPath();
             var types = new ArrayList<String>();
             path.forEach(hop -> types.add(hop.relationship().type() + hop.relationship().startNodeElementId().equals(hop.start().elementId())));

@@ -9,7 +9,7 @@ import (
 	"reflect"
 	"time"
 
-	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
+	"github.com/neo4j/neo4j-go-driver/v6/neo4j"
 )
 
 func must[T any](value T, err error) T {
@@ -37,6 +37,13 @@ func main() {
 		neo4j.Point3D{X: 1, Y: 2, Z: 3, SpatialRefId: 9157}} {
 		expect(one("CREATE (n {v: $v}) RETURN n", v).(neo4j.Node).Props["v"], v)
 	}
+	// The values keep their types only over Bolt 6.1.
+	typed := one("RETURN [vector([1.5], 1, FLOAT32), uuid(1, 2)]", nil)
+	wanted := "[[1.5], toString(uuid(1, 2))]"
+	if os.Getenv("DRIVER_VERSION") >= "v6" {
+		wanted = "[vector([1.5], 1, FLOAT32), uuid(1, 2)]"
+	}
+	expect(one("RETURN $v = "+wanted, typed), true)
 	moment := time.Date(2024, 7, 1, 12, 30, 15, 5, time.FixedZone("Offset", 7200))
 	expect(one("RETURN $v", moment).(time.Time).Equal(moment), true)
 	path := one("CREATE p = (:A)-[:T]->(:B)<-[:U]-(:C) RETURN p", nil).(neo4j.Path)

@@ -13,6 +13,12 @@ async function main () {
     new DateTime(2024, 7, 1, 12, 30, 15, 5, 7200, 'Europe/Berlin'), new Duration(1, 2, 3, 4), new Point(neo4j.int(7203), 1.5, 2.5)]) {
     assert.equal(String((await one(routed, 'CREATE (n {v: $v}) RETURN n', { v })).get('n').properties.v), String(v))
   }
+  // The values keep their types only over Bolt 6.1.
+  const typed = '[vector([1.5], 1, FLOAT32), uuid(1, 2)]'
+  const id = '00000000-0000-0001-0000-000000000002'
+  const wanted = neo4j.vector ? [neo4j.vector(Float32Array.of(1.5)), neo4j.uuid(id)] : [[1.5], id]
+  const compared = await one(routed, `RETURN ${typed}, $wanted = ${typed}`, { wanted })
+  assert.deepStrictEqual([compared.get(0).map(String), compared.get(1)], [wanted.map(String), Boolean(neo4j.vector)])
   const path = (await one(direct, 'CREATE p = (:A)-[:T]->(:B)<-[:U]-(:C) RETURN p')).get('p')
   assert.deepEqual(path.segments.map(hop => hop.relationship.start === hop.start.identity), [true, false])
   assert.ok(Number.isSafeInteger(path.end.identity) && path.end.elementId === String(path.end.identity))

@@ -1,6 +1,7 @@
 """What a program expects of the official Python driver, in any of its versions."""
 import sys
 from concurrent.futures import ThreadPoolExecutor
+from uuid import UUID
 
 import neo4j
 import pytz
@@ -35,6 +36,19 @@ def count_up(tx):
 
 with routed.session(fetch_size=100) as session:
     moment = DateTime(2024, 7, 1, 12, 30, 15, 123456789)
+    received = session.run("RETURN vector([1.5], 1, FLOAT32), uuid(0, 2)").single().values()
+    if neo4j.__version__ >= "6":
+        from neo4j.vector import Vector
+
+        assert direct.get_server_info().protocol_version == (6, 1)
+        # The driver's vectors have no equality, but their representation shows their bytes and their type.
+        assert repr(received) == repr([Vector([1.5], "f32"), UUID(int=2)]), received
+        for value in [*received, Vector([-0.1, 2.0], "f64"), *(Vector([-128, 7], f"i{bits}") for bits in (8, 16, 32, 64))]:
+            back = session.run("CREATE (n:Value {v: $v}) RETURN n.v, n", v=value).single()
+            assert repr(back[0]) == repr(value) == repr(back[1]["v"]), (value, back)
+        fails(ClientError, "ArgumentError", lambda: session.run("RETURN $v", v=Vector([float("nan")], "f32")).consume())
+    else:
+        assert received == [[1.5], str(UUID(int=2))], received
     for value in [
         True, -(2**63), 1.5, "größe 😀", bytearray(b"\0\xff"), ["a", "b"], Date(1815, 12, 10), Time(1, 2, 3, 4),
         Time(1, 2, 3, 4, pytz.FixedOffset(90)), moment, pytz.FixedOffset(-300).localize(moment),

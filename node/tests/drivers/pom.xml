@@ -7,7 +7,7 @@
     <dependency>
       <groupId>org.neo4j.driver</groupId>
       <artifactId>neo4j-java-driver</artifactId>
-      <version>5.28.9</version>
+      <version>${driver.version}</version>
     </dependency>
   </dependencies>
 </project>

@@ -6,6 +6,7 @@
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 driver=$1
+version=${driver#*@}
 shift
 cache=${KOTOBA_CACHE:-$HOME/.cache/kotoba}/drivers/${driver//[^a-z0-9]/}
 mkdir -p "$cache"
@@ -35,21 +36,22 @@ case $driver in
     cd "$OLDPWD"
     PYTHONPATH=$cache exec timeout 600 python3 -B "$@"
     ;;
-  javascript)
-    install npm install --silent --no-audit --no-fund --prefix . neo4j-driver@6
+  javascript@*)
+    install npm install --silent --no-audit --no-fund --prefix . "neo4j-driver@$version"
     NODE_PATH=$cache/node_modules exec timeout 100 node "$here/check.js" "$@"
     ;;
-  go)
-    cp "$here/check.go" .
+  go@*)
+    module=github.com/neo4j/neo4j-go-driver/${version%%.*}
+    sed "s|github.com/neo4j/neo4j-go-driver/v6|$module|" "$here/check.go" >check.go
     echo 'module check' >go.mod.new
-    install sh -c 'mv go.mod.new go.mod && go get github.com/neo4j/neo4j-go-driver/v5@v5.28.4'
+    install sh -c "mv go.mod.new go.mod && go get $module@$version"
     go build -o check check.go
-    exec timeout 100 ./check "$@"
+    DRIVER_VERSION=$version exec timeout 100 ./check "$@"
     ;;
-  java)
+  java@*)
     cp "$here/pom.xml" .
-    install mvn --quiet --batch-mode dependency:copy-dependencies -DoutputDirectory=lib
-    exec timeout 100 java -XX:TieredStopAtLevel=1 -cp 'lib/*' "$here/Check.java" "$@"
+    install mvn --quiet --batch-mode dependency:copy-dependencies -DoutputDirectory=lib "-Ddriver.version=$version"
+    DRIVER_VERSION=$version exec timeout 100 java -XX:TieredStopAtLevel=1 -cp 'lib/*' "$here/Check.java" "$@"
     ;;
-  *) echo "usage: run.sh python==VERSION|javascript|go|java|tools ADDRESS..., or run.sh oracle --help" >&2 && exit 2 ;;
+  *) echo "usage: run.sh python==VERSION|javascript@VERSION|go@VERSION|java@VERSION|tools ADDRESS..., or run.sh oracle --help" >&2 && exit 2 ;;
 esac

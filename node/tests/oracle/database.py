@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from typing import Any
 
 from neo4j import GraphDatabase, Query, Result, Session, Transaction
-from neo4j.exceptions import BrokenRecordError, Neo4jError
+from neo4j.exceptions import BrokenRecordError, GqlError, Neo4jError
 
 from files import Answer, Case
 from notation import string_text, value_text
@@ -55,6 +55,14 @@ def result_lines(statement: str, result: Result) -> list[str]:
     return lines
 
 
+def status_lines(error: BaseException | None) -> list[str]:
+    """Returns the GQL status of an error, and those of its causes."""
+    if not isinstance(error, GqlError):
+        return []
+    name = error.gql_status_description.split(". ")[0]
+    return [f"status: {error.gql_status} {error.gql_raw_classification} {name}", *status_lines(error.__cause__)]
+
+
 def graph(runner: Session | Transaction) -> list[str]:
     nodes = runner.run("MATCH (n) RETURN n").value()
     if not nodes:
@@ -88,6 +96,8 @@ class Database:
                 return self.attempt(statement.removeprefix(":try "))
             if statement.startswith(":run "):
                 return self.run_and_clear(statement.removeprefix(":run "))
+            if statement.startswith(":status "):
+                return self.statuses(statement.removeprefix(":status "))
             if statement.startswith(":"):
                 self.run_directive(statement)
                 return []
@@ -101,6 +111,13 @@ class Database:
             return [f"error: {error.code}"]
         except BrokenRecordError:
             return ["error: the driver cannot represent a value"]
+
+    def statuses(self, statement: str) -> list[str]:
+        try:
+            statuses = self.session.run(statement).consume().gql_status_objects
+        except Neo4jError as error:
+            return [f"error: {error.code}", *status_lines(error)]
+        return sorted(f"status: {status.gql_status} {status.raw_classification}" for status in statuses)
 
     def attempt(self, statement: str) -> list[str]:
         """Runs a statement and rolls it back. Returns its rows, and the graph if it has changed that."""

@@ -5,10 +5,12 @@ Two values have the same text only if they have the same type and content. Ids a
 
 import json
 from collections.abc import Iterable
+from uuid import UUID
 
 from neo4j.graph import Node, Path, Relationship
 from neo4j.spatial import Point
 from neo4j.time import Date, DateTime, Duration, Time
+from neo4j.vector import Vector
 
 
 def value_text(value: object) -> str:
@@ -35,6 +37,10 @@ def value_text(value: object) -> str:
         return f"date({value.iso_format()})"
     if isinstance(value, Time):
         return f"time({value.iso_format()})"
+    if isinstance(value, Vector):
+        return f"vector({value.dtype.value}, {value_text(value.to_native())})"
+    if isinstance(value, UUID):
+        return f"uuid({value})"
     if isinstance(value, list):
         return "[" + ", ".join(value_text(item) for item in value) + "]"
     if isinstance(value, dict):

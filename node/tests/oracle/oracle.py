@@ -51,10 +51,11 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("command", choices=["record", "record-batches", "check", "verify"])
     parser.add_argument("address", help="the Bolt address of an empty database, as HOST:PORT")
-    parser.add_argument("files", nargs="*", type=Path, help="case files; the default is all files in cases/")
+    parser.add_argument("files", nargs="*", type=Path, help="case files or folders; the default is cases/")
     arguments = parser.parse_args()
     logging.getLogger("neo4j").setLevel(logging.ERROR)
-    files: list[Path] = arguments.files or sorted(HERE.glob("cases/*.cypher"))
+    paths: list[Path] = arguments.files or [HERE / "cases"]
+    files = [file for path in paths for file in (sorted(path.glob("*.cypher")) if path.is_dir() else [path])]
     if arguments.command == "record":
         failures = record(arguments.address, files)
     elif arguments.command == "record-batches":
@@ -65,9 +66,9 @@ def main() -> int:
     elif arguments.command == "verify":
         failures = check(arguments.address, files, [])
     else:
-        known = read_differences(HERE / "differences.txt")
-        if arguments.files:
-            known = [difference for difference in known if difference.file in {file.stem for file in files}]
+        # A difference that names no file at all is kept, so that it is reported.
+        others = {file.stem for file in HERE.glob("cases*/*.cypher")} - {file.stem for file in files}
+        known = [difference for difference in read_differences(HERE / "differences.txt") if difference.file not in others]
         failures = check(arguments.address, files, known)
     print("\n".join(failures), end="")
     return 1 if failures else 0

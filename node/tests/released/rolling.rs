@@ -128,7 +128,13 @@ fn members_of_level_2_are_rolled_to_this_build_and_back_and_finished_under_a_wri
         add_batch(&cluster, 4).await;
         let german = "CREATE FULLTEXT INDEX german FOR (d:Document) ON EACH [d.title] \
                       OPTIONS {indexConfig: {`fulltext.analyzer`: 'german'}}";
-        let of_level_3 = [german, "CREATE DATABASE shop", "CREATE ROLE clerk"];
+        let of_level_3 = [
+            german,
+            "CREATE DATABASE shop",
+            "CREATE ROLE clerk",
+            "CREATE (:Typed {e: vector([1], 1, INT8)})",
+            "CREATE (:Typed {ids: [uuid()]})",
+        ];
         for statement in of_level_3 {
             let refusal = cluster.rows(statement).await.unwrap_err();
             assert!(refusal.contains("until the upgrade is finished"), "{refusal}");
@@ -142,6 +148,11 @@ fn members_of_level_2_are_rolled_to_this_build_and_back_and_finished_under_a_wri
         }
         assert_batches(&cluster, 4).await;
         assert_constraints(&cluster).await;
+        let components = format!("{:?}", cluster.rows("CALL dbms.components()").await.unwrap());
+        assert!(
+            components.contains("5.26.0") && !components.contains("Cypher"),
+            "{components}"
+        );
         // The change stream has each row once, whichever build has recorded it.
         let recorded = "CALL db.cdc.earliest() YIELD id \
                         CALL db.cdc.query(id, [{select: 'n', operation: 'c', labels: ['Row']}]) YIELD txId \

@@ -2,10 +2,12 @@
 
 mod cell;
 mod row;
+mod tagged;
 mod value;
 
 pub use cell::cell_message;
 pub use row::{row, row_message};
+pub use tagged::{Encoding, untagged};
 pub use value::{list_from, properties_from, value_from, value_message};
 
 /// A field of a request that cannot be right.

@@ -12,8 +12,10 @@ use kotoba_proto::v1;
 use kotoba_proto::v1::value::Kind;
 use prost::{Message, encode_length_delimiter, length_delimiter_len};
 
+use crate::Encoding;
+
 /// A row as it is sent; `out` is where it is written, and may have room for more.
-pub fn row(row: &Row, out: &mut BytesMut) -> Result<Bytes, Error> {
+pub fn row(row: &Row, encoding: Encoding, out: &mut BytesMut) -> Result<Bytes, Error> {
     let record = row.entity.record()?;
     match &row.entity {
         Entity::Node { id, .. } => put_message(out, 1, |out| {
@@ -22,7 +24,7 @@ pub fn row(row: &Row, out: &mut BytesMut) -> Result<Bytes, Error> {
                 .labels
                 .iter()
                 .for_each(|label| put_bytes(out, 3, label.as_bytes()));
-            put_entries(out, 4, &record.properties);
+            put_entries(out, 4, &record.properties, encoding);
             put_rest(
                 out,
                 &v1::Node {
@@ -34,7 +36,7 @@ pub fn row(row: &Row, out: &mut BytesMut) -> Result<Bytes, Error> {
         Entity::Edge { id, locator, .. } => put_message(out, 2, |out| {
             put_bytes(out, 2, &record.edge_cid(*id, locator).to_bytes());
             put_bytes(out, 3, locator.edge_type.as_bytes());
-            put_entries(out, 6, &record.properties);
+            put_entries(out, 6, &record.properties, encoding);
             let rest = v1::Edge {
                 id: id.number(),
                 source: locator.source.number(),
@@ -55,22 +57,22 @@ pub fn row(row: &Row, out: &mut BytesMut) -> Result<Bytes, Error> {
 }
 
 /// The same as a message of its own.
-pub fn row_message(row: &Row) -> Result<v1::Row, Error> {
-    let sent = self::row(row, &mut BytesMut::new())?;
+pub fn row_message(row: &Row, encoding: Encoding) -> Result<v1::Row, Error> {
+    let sent = self::row(row, encoding, &mut BytesMut::new())?;
     Ok(v1::Row::decode(sent).expect("what was just written can be read"))
 }
 
 /// A map is a list of messages that each have a key and a value.
-fn put_entries(out: &mut BytesMut, field: u8, entries: &PropertiesRef) {
+fn put_entries(out: &mut BytesMut, field: u8, entries: &PropertiesRef, encoding: Encoding) {
     for (key, value) in entries.iter() {
         put_message(out, field, |out| {
             put_bytes(out, 1, key.as_bytes());
-            put_message(out, 2, |out| put_value(out, value));
+            put_message(out, 2, |out| put_value(out, value, encoding));
         });
     }
 }
 
-fn put_value(out: &mut BytesMut, value: &ValueRef) {
+fn put_value(out: &mut BytesMut, value: &ValueRef, encoding: Encoding) {
     let kind = match value {
         ValueRef::String(text) => return put_bytes(out, 5, text.as_bytes()),
         ValueRef::Bytes(bytes) => return put_bytes(out, 6, bytes),
@@ -79,14 +81,20 @@ fn put_value(out: &mut BytesMut, value: &ValueRef) {
             let put = |out: &mut BytesMut| {
                 values
                     .iter()
-                    .for_each(|value| put_message(out, 1, |out| put_value(out, value)))
+                    .for_each(|value| put_message(out, 1, |out| put_value(out, value, encoding)))
             };
             return put_message(out, 8, put);
         }
         ValueRef::Floats(floats) => {
-            return put_value(out, &ValueRef::List(floats.iter().map(ValueRef::Float).collect()));
+            return put_value(
+                out,
+                &ValueRef::List(floats.iter().map(ValueRef::Float).collect()),
+                encoding,
+            );
         }
-        ValueRef::Map(entries) => return put_message(out, 9, |out| put_entries(out, 1, entries)),
+        ValueRef::Map(entries) => return put_message(out, 9, |out| put_entries(out, 1, entries, encoding)),
+        ValueRef::Vector(vector) => return put_rest(out, &encoding.vector(vector)),
+        ValueRef::Uuid(uuid) => return put_rest(out, &encoding.uuid(*uuid)),
         ValueRef::Null => Kind::Null(v1::NullValue {}),
         ValueRef::Boolean(boolean) => Kind::Boolean(*boolean),
         ValueRef::Integer(integer) => Kind::Integer(*integer),
@@ -228,7 +236,7 @@ mod tests {
             },
             depth: 3,
         };
-        let sent = row_message(&row).unwrap();
+        let sent = row_message(&row, Encoding::Plain).unwrap();
         let Some(v1::row::Kind::Node(node)) = sent.kind else {
             panic!("it is a node");
         };
@@ -255,7 +263,7 @@ mod tests {
             },
             depth: 0,
         };
-        let Some(v1::row::Kind::Edge(edge)) = row_message(&row).unwrap().kind else {
+        let Some(v1::row::Kind::Edge(edge)) = row_message(&row, Encoding::Plain).unwrap().kind else {
             panic!("it is an edge");
         };
         let ends = [1, 2].map(|number| EntityId::for_node(number).number());
@@ -279,9 +287,11 @@ mod tests {
             depth,
         });
         let mut out = BytesMut::new();
-        let sent = rows.each_ref().map(|row| super::row(row, &mut out).unwrap());
+        let sent = rows
+            .each_ref()
+            .map(|row| super::row(row, Encoding::Plain, &mut out).unwrap());
         for (row, sent) in rows.iter().zip(sent) {
-            assert_eq!(v1::Row::decode(sent), Ok(row_message(row).unwrap()));
+            assert_eq!(v1::Row::decode(sent), Ok(row_message(row, Encoding::Plain).unwrap()));
         }
     }
 
@@ -294,6 +304,11 @@ mod tests {
             },
             depth: 0,
         };
-        assert!(row_message(&row).unwrap_err().to_string().contains("cannot be read"));
+        assert!(
+            row_message(&row, Encoding::Plain)
+                .unwrap_err()
+                .to_string()
+                .contains("cannot be read")
+        );
     }
 }

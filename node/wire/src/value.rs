@@ -7,7 +7,7 @@ use kotoba_graph::value::{Date, DateTime, Duration, LocalDateTime, LocalTime, Po
 use kotoba_proto::v1;
 use kotoba_proto::v1::value::Kind;
 
-use crate::Invalid;
+use crate::{Encoding, Invalid, untagged};
 
 /// Deepest value that is read off the wire; the graph's own limit is lower and gives the better message.
 const MAX_WIRE_DEPTH: usize = 64;
@@ -35,6 +35,9 @@ pub fn list_from(sent: v1::ListValue) -> Result<Vec<Value>, Invalid> {
 fn read(sent: v1::Value, depth: usize) -> Result<Value, Invalid> {
     if depth > MAX_WIRE_DEPTH {
         return Err(Invalid::new("value", format!("is nested deeper than {MAX_WIRE_DEPTH}")));
+    }
+    if let Some(value) = untagged(&sent) {
+        return Ok(value);
     }
     let Some(kind) = sent.kind else {
         return Err(Invalid::new("value", "has no kind; send NullValue for null"));
@@ -86,7 +89,7 @@ fn read(sent: v1::Value, depth: usize) -> Result<Value, Invalid> {
 }
 
 /// One value as it is sent.
-pub fn value_message(value: &Value) -> v1::Value {
+pub fn value_message(value: &Value, encoding: Encoding) -> v1::Value {
     let kind = match value {
         Value::Null => Kind::Null(v1::NullValue {}),
         Value::Boolean(boolean) => Kind::Boolean(*boolean),
@@ -95,9 +98,15 @@ pub fn value_message(value: &Value) -> v1::Value {
         Value::String(text) => Kind::String(text.clone()),
         Value::Bytes(bytes) => Kind::Bytes(bytes.clone().into()),
         Value::Link(cid) => Kind::Link(cid.to_bytes().to_vec().into()),
-        Value::List(values) => return v1::Value::list(values.iter().map(value_message)),
+        Value::List(values) => return v1::Value::list(values.iter().map(|value| value_message(value, encoding))),
+        Value::Vector(vector) => return encoding.vector(vector),
+        Value::Uuid(uuid) => return encoding.uuid(*uuid),
         Value::Map(entries) => {
-            return v1::Value::map(entries.iter().map(|(key, value)| (key.clone(), value_message(value))));
+            return v1::Value::map(
+                entries
+                    .iter()
+                    .map(|(key, value)| (key.clone(), value_message(value, encoding))),
+            );
         }
         Value::Date(date) => Kind::Date(date.days),
         Value::LocalTime(time) => Kind::LocalTime(time.nanoseconds),

@@ -133,6 +133,15 @@ pub struct Config {
     #[schemars(range(min = 0))]
     pub query_slow_ms: Option<i64>,
 
+    /// Version of Cypher for statements without the prefix CYPHER: Cypher5 or Cypher25. Default Cypher5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub default_language: Option<CypherVersion>,
+
+    /// Version of Neo4j that clients are told: 5.26.0 or 2026.08.0. Default 2026.08.0, or 5.26.0 if the cluster was founded
+    /// by a release before 0.4.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub neo4j_version: Option<Neo4jVersion>,
+
     /// What is logged, as a tracing filter, for example info,openraft=error,kotoba_node::raft=debug. Default info,openraft=error.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 500))]
@@ -159,6 +168,20 @@ pub struct ImportVolume {
 pub enum ImportVolumeKind {
     ConfigMap,
     PersistentVolumeClaim,
+}
+
+#[derive(JsonSchema, Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+pub enum CypherVersion {
+    Cypher5,
+    Cypher25,
+}
+
+#[derive(JsonSchema, Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+pub enum Neo4jVersion {
+    #[serde(rename = "5.26.0")]
+    V5,
+    #[serde(rename = "2026.08.0")]
+    V2026,
 }
 
 #[derive(JsonSchema, Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
@@ -312,6 +335,20 @@ impl Config {
             };
             ("KOTOBA_LEADERS", placement.to_owned())
         });
+        let language = self.default_language.map(|version| {
+            let number = match version {
+                CypherVersion::Cypher5 => "5",
+                CypherVersion::Cypher25 => "25",
+            };
+            ("KOTOBA_QUERY_DEFAULT_LANGUAGE", number.to_owned())
+        });
+        let neo4j_version = self.neo4j_version.map(|version| {
+            let number = match version {
+                Neo4jVersion::V5 => "5.26.0",
+                Neo4jVersion::V2026 => "2026.08.0",
+            };
+            ("KOTOBA_NEO4J_VERSION", number.to_owned())
+        });
         let is_open = self
             .http_open_to_all
             .map(|is_open| ("KOTOBA_HTTP_OPEN_TO_ALL", is_open.to_string()));
@@ -323,6 +360,8 @@ impl Config {
             .chain(is_open)
             .chain(origins)
             .chain(leaders)
+            .chain(language)
+            .chain(neo4j_version)
             .collect()
     }
 }

@@ -25,6 +25,8 @@ use crate::v1::call_service_client::CallServiceClient;
 
 /// This header chooses the database of a call.
 pub const DATABASE_KEY: &str = "kotoba-database";
+/// If this header is `true`, vectors and UUIDs are returned as tagged maps instead of lists and strings.
+pub const TAGGED_VALUES_KEY: &str = "kotoba-tagged-values";
 /// Between attempts to open a stream: calls meanwhile are ordinary ones, and find out what is wrong.
 const OPEN_AGAIN_AFTER: Duration = Duration::from_millis(200);
 /// One answer of the largest size, and what shares its frame.
@@ -44,6 +46,7 @@ pub struct CallChannel {
     authorization: Option<HeaderValue>,
     /// Goes with each call.
     database: Option<HeaderValue>,
+    wants_tags: bool,
 }
 
 /// The stream of a channel.
@@ -67,6 +70,7 @@ impl CallChannel {
             within,
             authorization: None,
             database: None,
+            wants_tags: false,
         }
     }
 
@@ -76,6 +80,10 @@ impl CallChannel {
 
     pub(crate) fn with_database(self, database: Option<HeaderValue>) -> Self {
         CallChannel { database, ..self }
+    }
+
+    pub(crate) fn with_tagged_values(self, wants_tags: bool) -> Self {
+        CallChannel { wants_tags, ..self }
     }
 
     /// For services that a stream does not carry.
@@ -147,6 +155,11 @@ impl Service<http::Request<Body>> for CallChannel {
     }
 
     fn call(&mut self, mut request: http::Request<Body>) -> Self::Future {
+        if self.wants_tags {
+            request
+                .headers_mut()
+                .insert(TAGGED_VALUES_KEY, HeaderValue::from_static("true"));
+        }
         if let Some(database) = &self.database {
             request.headers_mut().insert(DATABASE_KEY, database.clone());
         }

@@ -11,7 +11,7 @@ mod headers;
 mod server;
 mod session;
 
-pub use channel::{CallChannel, CallError, DATABASE_KEY};
+pub use channel::{CallChannel, CallError, DATABASE_KEY, TAGGED_VALUES_KEY};
 pub use headers::timeout_of;
 pub use server::{CallServer, Calls};
 

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 
-use kotoba_conformance::naive::{Graph, INDEXES, random_pair};
+use kotoba_conformance::naive::{Graph, INDEXES, random_pair, random_pair_of_cypher_25};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 
@@ -44,7 +44,12 @@ pub fn compare(mut bolt: Bolt, pairs: &AtomicUsize, has_ended: impl Fn() -> bool
         for step in 0..14 {
             assert_eq!(query(&mut bolt, &graph.change(&mut random)), "", "seed {seed}");
             for _ in 0..step / 2 {
-                let (text, expected) = random_pair(&graph, &mut random);
+                let generate = if rand::Rng::random_bool(&mut random, 0.3) {
+                    random_pair_of_cypher_25
+                } else {
+                    random_pair
+                };
+                let (text, expected) = generate(&graph, &mut random);
                 assert_eq!(query(&mut bolt, &text), expected, "seed {seed}: {text}");
                 pairs.fetch_add(1, Ordering::Relaxed);
             }

@@ -26,6 +26,8 @@ pub struct Pace {
     pub mark_every: Duration,
     pub state_cache_bytes: usize,
     pub remote_cache: bool,
+    pub neo4j_version: &'static str,
+    pub default_language: &'static str,
     /// The members serve clients and Bolt on the default ports.
     pub has_usual_ports: bool,
     /// Each member has a folder of its name in that of the certificates.
@@ -53,6 +55,8 @@ impl Default for Pace {
             mark_every: MARK_EVERY,
             state_cache_bytes: 32 << 20,
             remote_cache: true,
+            neo4j_version: "auto",
+            default_language: "5",
             has_usual_ports: false,
             security: SecurityConfig::default(),
             sources: Sources::default(),
@@ -122,6 +126,8 @@ impl Pace {
             ..defaults
         };
         config.queries.remote_cache = self.remote_cache;
+        config.queries.neo4j_version = self.neo4j_version.parse().unwrap();
+        config.queries.default_language = self.default_language.parse().unwrap();
         if !self.has_default_timers {
             self.shorten_timers(&mut config);
         }

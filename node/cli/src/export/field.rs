@@ -8,7 +8,7 @@ use kotoba_proto::v1::{Point, Value};
 use kotoba_proto::value::{ValueType, to_json};
 use serde_json::json;
 
-use crate::load::read_back::{self, TYPE_KEY, VALUE_KEY};
+use crate::load::read_back::{self, TYPE_KEY, TaggedType, VALUE_KEY};
 
 pub(super) const USUAL_SEPARATOR: &str = ";";
 /// This divides the elements of a list until the export knows that none contains the usual separator.
@@ -32,11 +32,14 @@ pub(super) struct ColumnType {
     pub is_typed: bool,
     /// True if Parquet stores the values with a type of its own, and not as text.
     pub is_native: bool,
+    /// If this is set, it is the type of the column, and `value_type` is `Json`.
+    pub tagged: Option<TaggedType>,
 }
 
 impl Field {
     /// Chooses the simplest type of column from which the value is read back.
     pub(super) fn of(value: &Value, separator: &str) -> Self {
+        let (tagged, tagged_text) = TaggedType::write(value, separator).unzip();
         let field = |value_type: ValueType, is_typed: bool, text: String| {
             let has_integers = value
                 .as_list()
@@ -49,6 +52,7 @@ impl Field {
                 value_type,
                 is_typed,
                 is_native: false,
+                tagged,
             };
             let is_read_back = || {
                 let read = read_back::value(&column_type.name(is_verbatim), &text, separator.parse().ok()?)?;
@@ -64,6 +68,9 @@ impl Field {
                 is_exact,
             }
         };
+        if let Some(text) = tagged_text {
+            return field(ValueType::Json, false, text);
+        }
         let plain = plain(value, separator).map(|(value_type, text)| field(value_type, false, text));
         if let Some(plain) = plain.filter(|plain| plain.is_exact) {
             return plain;
@@ -80,6 +87,7 @@ impl Field {
 impl ColumnType {
     pub(super) fn name(&self, is_verbatim: bool) -> String {
         match &self.value_type {
+            _ if let Some(tagged) = self.tagged => tagged.to_string(),
             ValueType::Json if self.is_typed => "json{typed:true}".to_owned(),
             ValueType::Bytes if is_verbatim => "byte[]{verbatim:true}".to_owned(),
             other if is_verbatim => type_name(other) + "{verbatim:true}",
@@ -88,7 +96,11 @@ impl ColumnType {
     }
 
     pub(super) fn has_elements(&self) -> bool {
-        matches!(self.value_type, ValueType::List(_) | ValueType::Bytes)
+        matches!(self.value_type, ValueType::List(_) | ValueType::Bytes) || self.is_of_vectors()
+    }
+
+    pub(super) fn is_of_vectors(&self) -> bool {
+        matches!(self.tagged, Some(TaggedType::Vector(..)))
     }
 
     /// Returns the one of two types that holds the values of both.
@@ -161,6 +173,9 @@ fn point_text(Point { srid, x, y, z }: &Point) -> String {
 /// Writes a value for a `json{typed:true}` column.
 fn typed_json(value: &Value) -> serde_json::Value {
     let typed = |name: &str, content: serde_json::Value| json!({TYPE_KEY: name, VALUE_KEY: content});
+    if let Some((tagged, text)) = TaggedType::write(value, USUAL_SEPARATOR) {
+        return typed(&tagged.to_string(), text.into());
+    }
     match &value.kind {
         Some(Kind::Boolean(_) | Kind::Integer(_) | Kind::String(_)) => to_json(value),
         Some(Kind::List(list)) => list.values.iter().map(typed_json).collect(),

@@ -40,6 +40,13 @@ pub struct ExportArgs {
     format: FileFormat,
 }
 
+impl ExportArgs {
+    /// JSON Lines has lists and strings in place of vectors and UUIDs.
+    pub(super) fn keeps_types(&self) -> bool {
+        !matches!(self.format, FileFormat::Jsonl)
+    }
+}
+
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum FileFormat {
     /// A file for each label and each type

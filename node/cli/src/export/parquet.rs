@@ -42,6 +42,7 @@ pub(super) fn native_type(value: &Value) -> Option<ColumnType> {
         value_type,
         is_typed: false,
         is_native: true,
+        tagged: None,
     })
 }
 

@@ -248,12 +248,12 @@ impl Tables {
         }
         let is_json = |column: &Column| match &column.column_type.value_type {
             ValueType::List(element) => **element == ValueType::Bytes,
-            other => *other == ValueType::Json,
+            other => *other == ValueType::Json && !column.column_type.is_of_vectors(),
         };
         let own = Vec::from_iter(self.tables.iter().filter(|table| table.columns.values().any(is_json)));
         remarks.extend(own.first().map(|table| {
             format!(
-                "files with values that Neo4j cannot store, which `kotoba load` reads and neo4j-admin does not: {}, such as {}",
+                "files with values that `kotoba load` reads and neo4j-admin does not: {}, such as {}",
                 own.len(),
                 table.name
             )

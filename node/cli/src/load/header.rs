@@ -6,7 +6,8 @@ use kotoba_proto::value::ValueType;
 
 use super::dialect::parse_separator;
 use super::error::LayoutError;
-use super::field::{Defaults, Zone};
+use super::field::options::{cut_brackets, split_options};
+use super::field::{Defaults, TaggedType, Zone};
 use super::layout::{Column, EdgeLayout, End, LabelColumn, Layout, NodeLayout, Shared};
 
 pub(crate) const ARRAY_DELIMITER: &str = "array-delimiter";
@@ -184,15 +185,6 @@ fn role(column: &str) -> Result<Role, LayoutError> {
     Ok(role)
 }
 
-/// What stands before the brackets at the end of a text, and what between them.
-fn cut_brackets(text: &str, open: char, close: char) -> (&str, &str) {
-    let cut = text
-        .trim_end()
-        .strip_suffix(close)
-        .and_then(|text| text.rsplit_once(open));
-    cut.unwrap_or((text, ""))
-}
-
 fn property(name: &str, (value_type, defaults): (ValueType, Defaults)) -> Role {
     Role::Property {
         key: name.to_owned(),
@@ -203,6 +195,16 @@ fn property(name: &str, (value_type, defaults): (ValueType, Defaults)) -> Role {
 
 /// Reads a type with its options: `int`, `datetime{timezone:Europe/Paris}`, `point{crs:WGS-84}`.
 pub(super) fn column_type(column: &str, text: &str) -> Result<(ValueType, Defaults), LayoutError> {
+    if let Some(named) = TaggedType::named(text) {
+        let tagged = Some(named.map_err(|problem| column_error(column, problem))?);
+        return Ok((
+            ValueType::Json,
+            Defaults {
+                tagged,
+                ..Defaults::default()
+            },
+        ));
+    }
     let (name, options) = cut_brackets(text, '{', '}');
     let value_type = name
         .trim()
@@ -256,6 +258,9 @@ fn id_type(column: &str, options: &str) -> Result<Option<ValueType>, LayoutError
     let mut id_type = None;
     for (option, value) in split_options(options) {
         match option.as_str() {
+            "id-type" if TaggedType::named(value).is_some() => {
+                return Err(column_error(column, "an id cannot have this type: use id-type:string"));
+            }
             "id-type" => id_type = Some(column_type(column, value)?.0),
             // It tells neo4j-admin which constraint has the ids, and labels no node.
             "label" | ARRAY_DELIMITER => {}
@@ -263,16 +268,6 @@ fn id_type(column: &str, options: &str) -> Result<Option<ValueType>, LayoutError
         }
     }
     Ok(id_type)
-}
-
-fn split_options(options: &str) -> impl Iterator<Item = (String, &str)> {
-    options
-        .split(',')
-        .filter(|option| !option.trim().is_empty())
-        .map(|option| {
-            let (key, value) = option.split_once(':').unwrap_or((option, ""));
-            (key.trim().to_ascii_lowercase(), value.trim().trim_matches(['"', '\'']))
-        })
 }
 
 fn unknown_option(column: &str, option: &str, value: &str) -> LayoutError {

@@ -5,6 +5,7 @@ use kotoba_proto::v1::Value;
 
 use super::dialect::Format;
 use super::field::Notation;
+pub(crate) use super::field::TaggedType;
 pub(crate) use super::field::typed_json::{TYPE_KEY, VALUE_KEY};
 pub(crate) use super::header::ARRAY_DELIMITER;
 use super::{header, table};

@@ -6,7 +6,7 @@ use csv::StringRecord;
 use kotoba_import::rows::{Next, Rows};
 use kotoba_proto::v1::Value;
 use kotoba_proto::v1::value::Kind;
-use kotoba_proto::value::{Properties, ValueType};
+use kotoba_proto::value::{Properties, ValueType, to_json};
 
 use super::error::RowError;
 use super::field::Notation;
@@ -89,6 +89,14 @@ fn typed_value(column: &Column, text: &str, value: Value) -> Result<Option<Value
         None | Some(Kind::Null(_)) => Ok(None),
         Some(Kind::String(_)) => Ok((text.is_empty() && !is_declared).then_some(value)),
         Some(Kind::Integer(_) | Kind::Float(_)) if is_declared && !text.is_empty() => Ok(None),
+        Some(_) if let Some(tagged) = column.defaults.tagged => {
+            let numbers = value
+                .as_list()
+                .unwrap_or_default()
+                .iter()
+                .map(|number| to_json(number).to_string());
+            tagged.read(&Vec::from_iter(numbers).join(";"), ';').map(Some)
+        }
         Some(_) if !is_declared || has_type(&value, &column.value_type) => Ok(Some(value)),
         Some(_) => Err(format!(
             "the Parquet file has another type than {}: declare no type for the column",

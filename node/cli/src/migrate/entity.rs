@@ -9,7 +9,7 @@ use kotoba_graph::limits::{self, MAX_ENTITY_BYTES, MAX_LABELS, MAX_PROPERTIES, S
 use kotoba_graph::value::{Properties, Value};
 use kotoba_proto::v1::{Edge, Node, Row, row};
 use kotoba_proto::value::to_json;
-use kotoba_wire::{properties_from, value_message};
+use kotoba_wire::{Encoding, properties_from, value_message};
 use serde::{Deserialize, Serialize};
 
 use crate::CliError;
@@ -92,7 +92,7 @@ impl Entity {
     }
 
     pub(super) fn into_row(self) -> Row {
-        let convert = |(key, value): (String, Value)| (key, value_message(&value));
+        let convert = |(key, value): (String, Value)| (key, value_message(&value, Encoding::Tagged));
         let (id, properties) = (self.id, self.properties.into_iter().map(convert).collect());
         let kind = match self.shape {
             Shape::Node { labels } => row::Kind::Node(Node {
@@ -140,8 +140,10 @@ impl Entity {
     pub(super) fn description(&self) -> String {
         let entry = |(key, value): (&String, &Value)| match value {
             Value::Boolean(_) | Value::Integer(_) | Value::Float(_) | Value::String(_) | Value::List(_) => {
-                format!("{key}: {}", to_json(&value_message(value)))
+                format!("{key}: {}", to_json(&value_message(value, Encoding::Plain)))
             }
+            Value::Vector(vector) => format!("{key}: {vector}"),
+            Value::Uuid(uuid) => format!("{key}: uuid('{uuid}')"),
             // JSON would show these as strings.
             _ => format!("{key}: {value:?}"),
         };
@@ -178,7 +180,7 @@ impl Entity {
             };
             let name = description
                 .get("originalType")
-                .map(|name| to_json(&value_message(name)));
+                .map(|name| to_json(&value_message(name, Encoding::Plain)));
             let name = name.unwrap_or_else(|| "MAP".into());
             problems.push(format!("property {key} has the type {name}, which cannot be moved"));
             false

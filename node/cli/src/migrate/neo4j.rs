@@ -7,7 +7,7 @@ use kotoba_bolt::{Malformed, Metadata, Reply, unpack_message};
 use kotoba_graph::value::Value;
 use kotoba_proto::Credentials;
 use kotoba_proto::value::to_json;
-use kotoba_wire::value_message;
+use kotoba_wire::{Encoding, value_message};
 use tokio::time::timeout;
 
 use super::entity::Entity;
@@ -196,7 +196,7 @@ impl Neo4j {
         };
         let columns = self.run(database, statement, take).await?;
         let named = |row: Vec<Value>| {
-            let values = row.iter().map(|value| to_json(&value_message(value)));
+            let values = row.iter().map(|value| to_json(&value_message(value, Encoding::Plain)));
             Row::Object(columns.iter().cloned().zip(values).collect())
         };
         Ok(rows.into_iter().map(named).collect())

@@ -104,6 +104,13 @@ fn constraint(row: &Row) -> Rule {
         "UNIQUENESS" | "PROPERTY_UNIQUENESS" => Some("IS UNIQUE".to_owned()),
         "KEY" => Some("IS KEY".to_owned()),
         "PROPERTY_EXISTENCE" => Some("IS NOT NULL".to_owned()),
+        "PROPERTY_TYPE"
+            if ["VECTOR", "UUID"]
+                .iter()
+                .any(|name| text(&row["propertyType"]).contains(name)) =>
+        {
+            None
+        }
         "PROPERTY_TYPE" => Some(format!("IS :: {}", text(&row["propertyType"]))),
         _ => None,
     };

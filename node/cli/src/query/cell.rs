@@ -1,9 +1,11 @@
 //! A value of a result: for people, for programs, and as a field of CSV.
 
+use kotoba_graph::value as graph;
 use kotoba_proto::v1::cell::Kind;
-use kotoba_proto::v1::{Cell, Edge, Node, Path};
+use kotoba_proto::v1::{self, Cell, Edge, Node, Path};
 use kotoba_proto::value::{Properties, to_json};
 use kotoba_proto::{ClusterError, KotobaCluster};
+use kotoba_wire::untagged;
 use serde_json::{Value, json};
 
 use crate::entity::{edge_record, node_record, table_json};
@@ -70,12 +72,27 @@ pub fn text(cell: &Cell) -> String {
 pub fn literal(cell: &Cell) -> String {
     match &cell.kind {
         None => Value::Null.to_string(),
-        Some(Kind::Value(value)) => table_json(value).to_string(),
+        Some(Kind::Value(value)) => value_text(value),
         Some(Kind::List(list)) => format!("[{}]", Vec::from_iter(list.cells.iter().map(literal)).join(", ")),
         Some(Kind::Map(map)) => map_text(map.cells.iter().map(|(key, cell)| (key, literal(cell)))),
         Some(Kind::Node(node)) => node_text(node),
         Some(Kind::Edge(edge)) => edge_text(edge),
         Some(Kind::Path(path)) => path_text(path),
+    }
+}
+
+fn value_text(value: &v1::Value) -> String {
+    match (untagged(value), value.as_list(), value.as_map()) {
+        (Some(graph::Value::Vector(vector)), ..) => vector.to_string(),
+        (Some(graph::Value::Uuid(uuid)), ..) => format!("uuid('{uuid}')"),
+        (_, Some(elements), _) => format!("[{}]", Vec::from_iter(elements.iter().map(value_text)).join(",")),
+        (_, _, Some(entries)) => {
+            let entries = entries
+                .iter()
+                .map(|(key, value)| format!("{}:{}", json!(key), value_text(value)));
+            format!("{{{}}}", Vec::from_iter(entries).join(","))
+        }
+        _ => table_json(value).to_string(),
     }
 }
 
@@ -88,13 +105,8 @@ fn map_text<'a>(entries: impl Iterator<Item = (&'a String, String)>) -> String {
 
 fn content(names: &[String], properties: &Properties) -> String {
     let names: String = names.iter().map(|name| format!(":{name}")).collect();
-    let map = (!properties.is_empty()).then(|| {
-        map_text(
-            properties
-                .iter()
-                .map(|(key, value)| (key, table_json(value).to_string())),
-        )
-    });
+    let map =
+        (!properties.is_empty()).then(|| map_text(properties.iter().map(|(key, value)| (key, value_text(value)))));
     format!("{names} {}", map.unwrap_or_default()).trim().to_owned()
 }
 

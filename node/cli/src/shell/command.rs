@@ -8,7 +8,7 @@ use kotoba_graph::cell::Cell;
 use kotoba_graph::limits::MAX_STATEMENT_BYTES;
 use kotoba_graph::value::Value;
 use kotoba_proto::terminal::printable;
-use kotoba_wire::cell_message;
+use kotoba_wire::{Encoding, cell_message};
 
 use super::printer::Printer;
 use super::session::{Session, Transaction};
@@ -236,7 +236,10 @@ impl<'a, W: Write> Shell<'a, W> {
 
     fn list_parameters(&mut self) -> std::io::Result<()> {
         self.parameters.iter().try_for_each(|(name, value)| {
-            let line = format!(":param {name} => {}", literal(&cell_message(&value.clone().into())));
+            let line = format!(
+                ":param {name} => {}",
+                literal(&cell_message(&value.clone().into(), Encoding::Tagged))
+            );
             self.output.text(&(printable(&line) + "\n"))
         })
     }

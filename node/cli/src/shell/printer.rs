@@ -7,7 +7,7 @@ use kotoba_bolt::Metadata;
 use kotoba_graph::cell::Cell;
 use kotoba_graph::value::Value;
 use kotoba_proto::terminal::{printable, printable_json, printable_lines};
-use kotoba_wire::cell_message;
+use kotoba_wire::{Encoding, cell_message};
 
 use super::grid::Grid;
 use super::session::Rows;
@@ -98,7 +98,11 @@ impl<W: Write> Rows for Printer<'_, W> {
     }
 
     fn row(&mut self, row: Vec<Cell>) -> io::Result<()> {
-        let cells = row.iter().map(cell_message);
+        let encoding = match self.output.format {
+            Format::Table => Encoding::Tagged,
+            Format::Json => Encoding::Plain,
+        };
+        let cells = row.iter().map(|cell| cell_message(cell, encoding));
         self.rows += 1;
         let formulas = self.formulas;
         match (&mut self.grid, self.output.format) {
@@ -119,7 +123,7 @@ impl<W: Write> Rows for Printer<'_, W> {
 }
 
 fn notifications(summary: &Metadata) -> impl Iterator<Item = &str> {
-    let all = match summary.get("notifications") {
+    let all = match summary.get("notifications").or(summary.get("statuses")) {
         Some(Value::List(all)) => all.as_slice(),
         _ => &[],
     };

@@ -4,7 +4,7 @@ use super::Binder;
 use super::scope::Type;
 use crate::datum::{Datum, Kinds};
 use crate::error::{Error, Result};
-use crate::plan::{Batches, Expr, Operator, Update};
+use crate::plan::{Analysis, Batches, Expr, Operator, Update};
 use crate::syntax::tree::{self, ClauseKind, OnError, Place};
 
 /// Neo4j's.
@@ -39,6 +39,25 @@ impl<'a> Binder<'a> {
             return refuse("the number of CONCURRENT TRANSACTIONS must be at least 1");
         }
         let rows = batches.rows.as_ref().map(|rows| self.row_count(rows)).transpose()?;
+        let retry_seconds = batches
+            .retry_seconds
+            .as_ref()
+            .map(|seconds| self.checked(seconds, "RETRY", Kinds::NUMBER))
+            .transpose()?;
+        if retry_seconds
+            .as_ref()
+            .is_some_and(|seconds| !seconds.needs().is_empty())
+        {
+            return refuse("the seconds of RETRY cannot depend on a variable");
+        }
+        let mut disjoint_by = None;
+        if let Some(values) = &batches.disjoint_by {
+            let values = self.value(values)?;
+            if values.is_volatile() {
+                return refuse("the values of DISJOINT BY cannot be random");
+            }
+            operators.push(Operator::Project(vec![(*disjoint_by.insert(self.column()), values)]));
+        }
         let mut inner = Vec::new();
         let is_conclusive = self.clause(call, at, &mut inner)?;
         let subquery = match inner.pop() {
@@ -55,6 +74,8 @@ impl<'a> Binder<'a> {
             subquery,
             concurrency,
             rows: rows.unwrap_or(Expr::Constant(Datum::Integer(DEFAULT_ROWS))),
+            disjoint_by,
+            retry_seconds,
             on_error: batches.on_error,
             status: batches
                 .status

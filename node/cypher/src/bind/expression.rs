@@ -6,7 +6,7 @@ use super::scope::{Type, Variable};
 use super::{Binder, Purpose, mismatch};
 use crate::datum::{Datum, Kinds};
 use crate::error::{Error, ErrorKind, Result};
-use crate::function::{Function, IS_NORMALIZED};
+use crate::function::{Function, INTERPOLATE, IS_NORMALIZED};
 use crate::mention::Mentioned;
 use crate::plan::{Expr, Iteration, Operator};
 use crate::syntax::tree::{self, Arithmetic, ExprKind, Name, Pattern, Place, Query, Shortest, Subquery, Test};
@@ -61,7 +61,9 @@ impl<'a> Binder<'a> {
                 initial,
                 over,
                 step,
-            } => self.reduce(total, initial, over, step),
+                invariant,
+            } => self.reduce(total, initial, over, step, invariant.as_ref()),
+            ExprKind::Interpolation(parts) => self.interpolation(parts),
             ExprKind::Pattern(pattern) => self.shortest_path(pattern, at),
             ExprKind::PatternComprehension(pattern, filter, value) => {
                 self.pattern_comprehension(pattern, filter.as_ref(), value)
@@ -82,6 +84,7 @@ impl<'a> Binder<'a> {
                 }
                 Expr::HasLabels(self.dereference(subject), labels.clone())
             }
+            ExprKind::HasDynamicLabels(subject, labels) => self.dynamic_label_test(subject, labels)?,
             ExprKind::Not(operand) => Expr::Not(Box::new(self.predicate(operand)?)),
             ExprKind::IsNull(operand) => Expr::IsNull(Box::new(self.value(operand)?)),
             ExprKind::IsTyped(operand, wanted) => {
@@ -179,6 +182,11 @@ impl<'a> Binder<'a> {
             None => Expr::List(typed.into_iter().map(|(element, _)| element).collect()),
         };
         Ok((list, Type::list_of(kinds.unwrap_or(Kinds::ANY))))
+    }
+
+    fn interpolation(&mut self, parts: &'a [tree::Expr]) -> Result<Typed> {
+        let (parts, _) = self.list(parts)?;
+        Ok((Expr::Function(&INTERPOLATE, vec![parts]), Type::of(Kinds::STRING)))
     }
 
     fn map(&mut self, entries: &'a [(String, tree::Expr)]) -> Result<Typed> {
@@ -335,14 +343,22 @@ impl<'a> Binder<'a> {
         initial: &'a tree::Expr,
         over: &'a tree::Iteration,
         step: &'a tree::Expr,
+        invariant: Option<&'a tree::Expr>,
     ) -> Result<Typed> {
         let (initial, column, known) = (self.value(initial)?, self.column(), Type::ANY);
         let total = Variable { column, known };
-        let (over, step) = self.iteration(over, |this| this.with_local(&name.text, total, |this| this.value(step)))?;
+        let body = |this: &mut Self| {
+            Ok((
+                this.value(step)?,
+                invariant.map(|condition| this.predicate(condition)).transpose()?,
+            ))
+        };
+        let (over, (step, invariant)) = self.iteration(over, |this| this.with_local(&name.text, total, body))?;
         let reduce = Expr::Reduce {
             total: column,
             over,
             values: Box::new([initial, step]),
+            invariant: invariant.map(Box::new),
         };
         Ok((reduce, Type::ANY))
     }

@@ -10,7 +10,7 @@ use crate::builtin::{Builtin, Mode};
 use crate::datum::{Datum, Kinds};
 use crate::error::{Error, Result, quoted};
 use crate::function::{AS_INTEGER, Aggregation, Function, RecordPart};
-use crate::plan::{Aggregate, Expr, Iteration};
+use crate::plan::{Aggregate, Column, Expr, Iteration};
 use crate::run::native_function;
 use crate::syntax::tree::{self, ExprKind, Place};
 
@@ -66,7 +66,7 @@ impl<'a> Binder<'a> {
                         format!("there is no function {}", quoted(name)),
                     )
                 };
-                let Some(function) = Function::named(name) else {
+                let Some(function) = Function::called(name, arguments.len()) else {
                     let has_code =
                         |builtin: &&Builtin| builtin.body.is_some() || native_function(builtin.name).is_some();
                     let builtin = Builtin::function(name).filter(has_code);
@@ -119,7 +119,7 @@ impl<'a> Binder<'a> {
         Ok((value, Type::of(builtin.outputs[0].kinds)))
     }
 
-    /// Each input that is not a column yet is computed once, as in `[x IN [input] | body][0]`.
+    /// Each input that is not a column yet is computed once.
     fn inline_expression(&mut self, body: &'a tree::Expr, inputs: Vec<(&'a str, Expr)>, at: Place) -> Result<Expr> {
         self.spend(100, at)?;
         let mut variables = BTreeMap::new();
@@ -135,14 +135,7 @@ impl<'a> Binder<'a> {
         }
         let mut value = self.in_body(Scope::of(variables), at, |this| this.value(body))?;
         for (column, input) in computed.into_iter().rev() {
-            let over = Iteration {
-                column,
-                list: Expr::List(vec![input]),
-                filter: None,
-                reads_records: false,
-            };
-            let list = Expr::Comprehension(Box::new(over), Some(Box::new(value)));
-            value = Expr::Index(Box::new([list, Expr::Constant(Datum::Integer(0))]));
+            value = with_value(column, input, value);
         }
         Ok(value)
     }
@@ -233,4 +226,16 @@ impl<'a> Binder<'a> {
         self.grouped = grouped;
         Ok((Expr::Column(column), Type::of(aggregation.signature().1)))
     }
+}
+
+/// Computes `input` into a column that `body` reads, as in `[x IN [input] | body][0]`.
+pub(super) fn with_value(column: Column, input: Expr, body: Expr) -> Expr {
+    let over = Iteration {
+        column,
+        list: Expr::List(vec![input]),
+        filter: None,
+        reads_records: false,
+    };
+    let list = Expr::Comprehension(Box::new(over), Some(Box::new(body)));
+    Expr::Index(Box::new([list, Expr::Constant(Datum::Integer(0))]))
 }

@@ -12,6 +12,7 @@ mod mentions;
 mod pattern;
 mod projection;
 mod quantified;
+mod query;
 mod row_by_row;
 mod scope;
 mod search;
@@ -33,7 +34,7 @@ use crate::error::{Error, Result};
 use crate::mention::Mention;
 use crate::plan::{Analysis, Column, Effect, Expr, Liveness, Nesting, Operator, Plan, Source};
 use crate::procedure::Procedures;
-use crate::syntax::tree::{Clause, ClauseKind, ExprKind, Imports, Item, Mode, Place, Query, Statement};
+use crate::syntax::tree::{Clause, ClauseKind, ExprKind, Imports, Item, Mode, PathMode, Place, Query, Statement};
 
 /// Variables that are copied from scope to scope, and steps of patterns that are compared: they grow with the square of a text.
 const MAX_EFFORT: usize = 2_000_000;
@@ -90,6 +91,7 @@ fn of_command(command: &Command) -> Plan {
         has_batches: false,
         needs_implicit_transaction: false,
         database: None,
+        language: None,
         has_limit: false,
         mentions: Vec::new(),
         is_check: false,
@@ -138,16 +140,17 @@ fn of_query(
         size: PlanSize::within(max_bytes),
     };
     let given = binder.declare_given_variables();
-    let (operators, outputs) = match (query.parts.len(), query.parts[0].as_slice()) {
-        (
-            1,
-            [
+    let (operators, outputs) = match query {
+        Query::Clauses(clauses)
+            if let [
                 Clause {
                     kind: ClauseKind::Call(call),
                     ..
                 },
-            ],
-        ) => binder.standalone_call(call)?,
+            ] = clauses.as_slice() =>
+        {
+            binder.standalone_call(call)?
+        }
         _ => {
             let (operators, outputs) = binder.query(query, Purpose::Statement)?;
             let named = outputs
@@ -162,6 +165,7 @@ fn of_query(
     let variables = binder.variables.into_iter().filter(|_| mode != Mode::Run);
     Ok(Plan {
         database: None,
+        language: None,
         has_limit: operators.has_operator(|operator| matches!(operator, Operator::Limit(_))),
         operators: given.into_iter().chain(operators).collect(),
         outputs,
@@ -287,63 +291,6 @@ impl<'a> Binder<'a> {
         bound
     }
 
-    /// Its outputs have columns of their own, which all branches of a union fill.
-    fn query(&mut self, query: &'a Query, purpose: Purpose) -> Result<(Vec<Operator>, Outputs<'a>)> {
-        let (mut branches, mut outputs, updates) = (Vec::new(), None::<Outputs>, self.updates);
-        for clauses in &query.parts {
-            let at = clauses[0].at;
-            let (mut operators, returned) = self.in_inner_scope(at, |this| this.clauses(clauses, purpose))?;
-            let fresh = |(name, returned): &(&'a str, Variable)| {
-                let known = if query.parts.len() == 1 {
-                    returned.known
-                } else {
-                    Type::ANY
-                };
-                let column = self.column();
-                self.name_column(column, name);
-                (*name, Variable { column, known })
-            };
-            let outputs = match &mut outputs {
-                Some(outputs) => outputs,
-                none => none.insert(returned.iter().map(fresh).collect()),
-            };
-            self.size.add_columns(returned.len())?;
-            let returned = BTreeMap::from_iter(returned);
-            let copy =
-                |(name, output): &(&str, Variable)| Some((output.column, Expr::Column(returned.get(name)?.column)));
-            let copies = outputs.iter().map(copy).collect::<Option<Vec<_>>>();
-            let differ = || {
-                Error::syntax(
-                    at.0,
-                    "DifferentColumnsInUnion",
-                    "all parts of a UNION must return the same column names",
-                )
-            };
-            operators.push(Operator::Project(
-                copies.filter(|_| outputs.len() == returned.len()).ok_or_else(differ)?,
-            ));
-            branches.push(operators);
-        }
-        let outputs = outputs.unwrap_or_default();
-        if branches.len() == 1 {
-            return Ok((branches.remove(0), outputs));
-        }
-        if purpose == Purpose::Statement && self.batched_updates > 0 {
-            return Err(Error::syntax(
-                query.parts[0][0].at.0,
-                "InvalidClauseComposition",
-                "IN TRANSACTIONS cannot be used in a UNION",
-            ));
-        }
-        let mut operators = self.applied(branches, false, updates, true);
-        if query.is_distinct {
-            operators.push(Operator::Distinct(
-                outputs.iter().map(|(_, output)| output.column).collect(),
-            ));
-        }
-        Ok((operators, outputs))
-    }
-
     /// Runs branches for each row. They write if the number of updates has changed since it was `updates`.
     fn applied(&self, branches: Vec<Vec<Operator>>, is_optional: bool, updates: usize, returns: bool) -> Vec<Operator> {
         let operators = vec![Operator::Expand(Source::Apply { branches, is_optional })];
@@ -353,7 +300,12 @@ impl<'a> Binder<'a> {
         }
     }
 
-    fn clauses(&mut self, clauses: &'a [Clause], purpose: Purpose) -> Result<(Vec<Operator>, Outputs<'a>)> {
+    fn clauses(
+        &mut self,
+        clauses: &'a [Clause],
+        purpose: Purpose,
+        needs_names: bool,
+    ) -> Result<(Vec<Operator>, Outputs<'a>)> {
         if purpose == Purpose::CallByWith && !self.imports_variables(&clauses[0])? {
             self.scope = Scope::default();
         }
@@ -367,7 +319,6 @@ impl<'a> Binder<'a> {
                     return misplaced("nothing can follow this clause: use WITH to continue the query");
                 }
                 ClauseKind::Return(projection) => {
-                    let needs_names = matches!(purpose, Purpose::Call | Purpose::CallByWith);
                     let outputs = self.projection(projection, *at, needs_names, &mut operators)?;
                     let returns_imported = purpose == Purpose::Expression && self.scope.kept().next().is_some();
                     if outputs.is_empty() && !returns_imported {
@@ -427,9 +378,15 @@ impl<'a> Binder<'a> {
                     Some(search) => self.search(search, patterns)?,
                     None => Vec::new(),
                 };
-                let (graph, placed) = self.query_graph(patterns, filter.as_ref())?;
-                self.note_cartesian_product(&graph, &placed, at);
-                steps.push(Operator::Expand(Source::Match(Box::new(graph))));
+                // Walks do not restrict each other, so each selector can have a search of its own.
+                let has_selector = patterns.iter().any(|pattern| pattern.selector.is_some());
+                let are_separate = has_selector && patterns[0].mode == Some(PathMode::Walk);
+                let mut groups = patterns.chunks(if are_separate { 1 } else { patterns.len() });
+                while let Some(group) = groups.next() {
+                    let (graph, placed) = self.query_graph(group, filter.as_ref().filter(|_| groups.len() == 0))?;
+                    self.note_cartesian_product(&graph, &placed, at);
+                    steps.push(Operator::Expand(Source::Match(Box::new(graph))));
+                }
                 operators.extend(optionally(steps, *is_optional));
             }
             ClauseKind::Unwind(list, name) => {
@@ -437,6 +394,18 @@ impl<'a> Binder<'a> {
                 let column = self.declare(name, known.element())?;
                 operators.push(Operator::Expand(Source::Unwind(column, list)));
             }
+            ClauseKind::Let(definitions) => {
+                let bound: Vec<_> = definitions
+                    .iter()
+                    .map(|(_, value)| self.expression(value))
+                    .collect::<Result<_>>()?;
+                let mut values = Vec::new();
+                for ((name, _), (value, known)) in definitions.iter().zip(bound) {
+                    values.push((self.declare(name, known)?, value));
+                }
+                operators.push(Operator::Project(values));
+            }
+            ClauseKind::Filter(condition) => operators.push(Operator::Filter(self.predicate(condition)?)),
             ClauseKind::With(projection) => {
                 let outputs = self.projection(projection, at, true, operators)?;
                 self.scope.replace(outputs);

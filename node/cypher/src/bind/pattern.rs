@@ -4,15 +4,19 @@ use std::collections::BTreeSet;
 
 use super::Binder;
 
+use super::function::with_value;
 use super::scope::{Type, Variable};
-use crate::datum::{Datum, Kinds};
+use crate::datum::{BaseType, Datum, Kinds, ValueType};
 use crate::error::{Error, Result, quoted};
-use crate::function::{Function, HAS_DYNAMIC_LABELS, RecordPart};
+use crate::function::{Function, HAS_DYNAMIC_LABELS, IS_ACYCLIC, RecordPart};
 use crate::mention::Mentioned;
 use crate::plan::{
     Analysis, Column, Columns, Expr, Iteration, Link, NamedPath, Operator, QueryGraph, Selection, Source, StepFilter,
 };
-use crate::syntax::tree::{self, EdgePattern, Element, ExprKind, Labels, Logic, Pattern, Quantifier};
+use crate::syntax::tree::{
+    self, DynamicLabels, EdgePattern, Element, ExprKind, Labels, Logic, MixedLabels, PathMode, Pattern, Quantifier,
+    Selector,
+};
 
 /// A quantified pattern with at most so many repetitions is cheap enough to be searched without all its conditions.
 const SHORT_REPETITION: usize = 4;
@@ -105,6 +109,15 @@ impl<'a> Binder<'a> {
             let ends = [placed.nodes[position], placed.nodes[position + 1]];
             let mut link = self.link(edge, placed.edges[position], ends, graph)?;
             link.shortest = pattern.shortest;
+            link.mode = pattern.mode.unwrap_or_default();
+            if let Some(name) = edge.element.name.as_ref().filter(|_| link.mode == PathMode::Walk) {
+                let declared = self.variable(&name.text, name.at)?.column;
+                if declared != link.column {
+                    graph
+                        .conditions
+                        .push(Expr::equal(Expr::Column(declared), Expr::Column(link.column)));
+                }
+            }
             if let Some(inner) = &edge.repeated {
                 let mut repeated = self.repeated(inner)?;
                 // The planner can bind these nodes before it searches the repetitions.
@@ -125,7 +138,17 @@ impl<'a> Binder<'a> {
             links: placed.edges.clone(),
         }));
         self.add_conjuncts(pattern.filter.as_ref(), graph)?;
-        if let Some(selector) = pattern.selector.filter(|_| !pattern.hops.is_empty()) {
+        // A search avoids the cycles among the links that it follows. A condition finds those that span several searches.
+        let is_one_search = pattern.selector.is_some()
+            || matches!(&pattern.hops[..], [(edge, _)] if edge.length.is_some() && pattern.shortest.is_none() && graph.columns.contains(&placed.edges[0]));
+        if pattern.mode == Some(PathMode::Acyclic) && !is_one_search {
+            graph.conditions.push(Expr::Function(&IS_ACYCLIC, vec![placed.path()]));
+        }
+        if let Some(selector) = pattern.selector.as_ref().filter(|_| !pattern.hops.is_empty()) {
+            let selector = Selector {
+                count: self.value(&selector.count)?,
+                of_groups: selector.of_groups,
+            };
             // A condition on the ends alone keeps all paths between two nodes or none, so it does not affect the selection.
             let interior = &graph.columns - &Columns::from(graph.ends());
             let conditions = graph
@@ -159,7 +182,19 @@ impl<'a> Binder<'a> {
             let known = edge
                 .length
                 .map_or(Type::of(Kinds::EDGE), |_| Type::list_of(Kinds::EDGE));
-            let column = self.element(&edge.element, known)?;
+            let is_new = edge
+                .element
+                .name
+                .as_ref()
+                .is_none_or(|name| self.scope.get(&name.text).is_none());
+            let mut column = self.element(&edge.element, known)?;
+            // A walk can take a known edge again. It is searched in a column of its own, and a condition compares the two.
+            if pattern.mode == Some(PathMode::Walk)
+                && !is_new
+                && (edge.length.is_some() || used_edges.contains(&column))
+            {
+                column = self.column();
+            }
             if !used_edges.insert(column) && edge.element.name.is_some() {
                 let message = "a MATCH cannot use the same relationship twice";
                 return Err(Error::syntax(
@@ -215,15 +250,45 @@ impl<'a> Binder<'a> {
     /// `own` gives the labels or the type of the element.
     fn dynamic_conditions(&mut self, element: &'a Element, column: Column, own: &Expr) -> Result<Vec<Expr>> {
         let mixed = element.mixed_labels.as_ref();
+        let conditions = self.dynamic_tests(
+            mixed.map_or(&element.dynamic_labels, |mixed| &mixed.dynamic_labels),
+            own,
+        )?;
+        Ok(match mixed {
+            Some(mixed) => vec![mixed_condition(&mixed.labels, column, &mut conditions.into_iter())],
+            None => conditions,
+        })
+    }
+
+    fn dynamic_tests(&mut self, all: &'a [DynamicLabels], own: &Expr) -> Result<Vec<Expr>> {
         let mut conditions = Vec::new();
-        for dynamic in mixed.map_or(&element.dynamic_labels, |mixed| &mixed.dynamic_labels) {
+        for dynamic in all {
             let wanted = self.checked(&dynamic.names, "a label", Kinds::STRING | Kinds::LIST)?;
             let is_any = Expr::Constant(Datum::Boolean(dynamic.is_any));
             conditions.push(Expr::Function(&HAS_DYNAMIC_LABELS, vec![own.clone(), wanted, is_any]));
         }
-        Ok(match mixed {
-            Some(mixed) => vec![mixed_condition(&mixed.labels, column, &mut conditions.into_iter())],
-            None => conditions,
+        Ok(conditions)
+    }
+
+    /// Binds `subject:$(labels)` in an expression.
+    pub(super) fn dynamic_label_test(&mut self, subject: &'a tree::Expr, mixed: &'a MixedLabels) -> Result<Expr> {
+        let subject = self.checked(subject, "a test of labels", Kinds::ENTITY)?;
+        let column = subject.as_column().unwrap_or_else(|| self.column());
+        let entity = self.dereference(Expr::Column(column));
+        let edges = ValueType {
+            alternatives: vec![BaseType::Edge],
+            has_null: false,
+        };
+        let own = Expr::Case {
+            subject: None,
+            branches: vec![(Expr::IsTyped(entity.clone(), Box::new(edges)), type_of(column))],
+            otherwise: Box::new(Expr::Record(RecordPart::Labels, entity)),
+        };
+        let tests = self.dynamic_tests(&mixed.dynamic_labels, &own)?;
+        let condition = mixed_condition(&mixed.labels, column, &mut tests.into_iter());
+        Ok(match subject {
+            Expr::Column(_) => condition,
+            computed => with_value(column, computed, condition),
         })
     }
 
@@ -231,8 +296,7 @@ impl<'a> Binder<'a> {
         if edge.dynamic_labels.is_empty() && edge.mixed_labels.is_none() {
             return Ok(Vec::new());
         }
-        let function = Function::named("type").expect("the language has this function");
-        self.dynamic_conditions(edge, column, &Expr::Function(function, vec![Expr::Column(column)]))
+        self.dynamic_conditions(edge, column, &type_of(column))
     }
 
     fn element_conditions(&mut self, element: &'a Element, column: Column, graph: &mut QueryGraph) -> Result<()> {
@@ -274,6 +338,7 @@ impl<'a> Binder<'a> {
             each: None,
             shortest: None,
             repeated: None,
+            mode: PathMode::Trail,
             clause: 0,
         };
         if edge.length.is_none() {
@@ -331,6 +396,11 @@ impl<'a> Binder<'a> {
         }
         Ok(())
     }
+}
+
+fn type_of(edge: Column) -> Expr {
+    let function = Function::named("type").expect("the language has this function");
+    Expr::Function(function, vec![Expr::Column(edge)])
 }
 
 /// Returns whether a node has conditions in its pattern, or whether the `WHERE` compares one of its properties or its id.

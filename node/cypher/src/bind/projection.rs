@@ -8,7 +8,7 @@ use super::{Binder, Outputs};
 use crate::datum::{Datum, Kinds};
 use crate::error::{Error, Result, quoted};
 use crate::plan::{Aggregate, Column, Expr, Grouping, Operator};
-use crate::syntax::tree::{self, ExprKind, Item, Place, Projection};
+use crate::syntax::tree::{self, ExprKind, GroupBy, Item, Place, Projection};
 
 /// What an expression sees behind an aggregation or a DISTINCT, beside the variables of its scope.
 #[derive(Default)]
@@ -27,6 +27,9 @@ pub struct Grouped<'a> {
 
 /// What is computed into which column.
 type Values = Vec<(Column, Expr)>;
+
+/// Items with the variables that hold their values.
+type Columned<'a> = Vec<(&'a Item, Variable)>;
 
 /// The variable of `a` or `a.b.c`.
 fn root_of(expr: &tree::Expr) -> Option<&str> {
@@ -75,14 +78,17 @@ impl<'a> Binder<'a> {
         let is_starred = |(name, _): &(&str, Variable)| projection.has_star && !replaced.contains(name);
         let starred: Outputs = self.scope.own().filter(is_starred).collect();
         self.in_inner_scope(at, |this| {
-            let is_grouped = projection.items.iter().any(|item| item.aggregates);
-            let variables = match is_grouped {
-                true => this.aggregation(&starred, projection, operators)?,
-                false => {
-                    let (variables, values) = this.items(projection.items.iter())?;
-                    operators.extend((!values.is_empty()).then_some(Operator::Project(values)));
-                    variables
-                }
+            let is_grouped = projection.group_by.is_some()
+                || projection.items.iter().any(|item| item.aggregates)
+                || (projection.is_distinct && projection.modifiers_aggregate);
+            let input = (is_grouped && projection.modifiers_aggregate).then(|| this.scope.clone());
+            let first_operator = operators.len();
+            let (variables, listed_keys) = if is_grouped {
+                this.aggregation(&starred, projection, at, operators)?
+            } else {
+                let (variables, values) = this.items(projection.items.iter())?;
+                operators.extend((!values.is_empty()).then_some(Operator::Project(values)));
+                (variables, Vec::new())
             };
             let named = projection
                 .items
@@ -98,7 +104,9 @@ impl<'a> Binder<'a> {
             let items = Vec::from_iter(projection.items.iter().zip(variables));
             if is_grouped || projection.is_distinct {
                 this.scope.replace([]);
-                let current = this.without_outdated(&items);
+                // After DISTINCT, a key that is not returned has no single value.
+                let keys = listed_keys.into_iter().filter(|_| !projection.is_distinct);
+                let current = this.without_outdated(&Vec::from_iter(items.iter().copied().chain(keys)));
                 this.see_projected(current.into_iter());
             } else if !needs_names {
                 // `RETURN n {.name} ORDER BY n.age` sorts by the age of the node, which the map does not have.
@@ -111,7 +119,20 @@ impl<'a> Binder<'a> {
                     this.scope.insert(name, *output);
                 }
             }
+            if let Some(input) = input {
+                this.grouped.input = input;
+                this.grouped.aggregates = Some(Vec::new());
+            }
             this.modifiers(projection, &items, operators)?;
+            if let Some(Operator::Aggregate(grouping)) = operators.get_mut(first_operator) {
+                grouping
+                    .aggregates
+                    .extend(this.grouped.aggregates.take().unwrap_or_default());
+                // `GROUP BY ()` without an aggregate gives no row for an empty input.
+                if grouping.keys.is_empty() && grouping.aggregates.is_empty() {
+                    grouping.keys.push((this.column(), Expr::Constant(Datum::Null)));
+                }
+            }
             Ok(outputs)
         })
     }
@@ -161,15 +182,20 @@ impl<'a> Binder<'a> {
         }
     }
 
+    /// Returns the variables of the items, and the keys that `GROUP BY` lists.
     fn aggregation(
         &mut self,
         starred: &Outputs<'a>,
         projection: &'a Projection,
+        at: Place,
         operators: &mut Vec<Operator>,
-    ) -> Result<Vec<Variable>> {
+    ) -> Result<(Vec<Variable>, Columned<'a>)> {
         let items = &projection.items;
-        let key_items = || items.iter().filter(|item| !item.aggregates);
-        let (key_variables, mut keys) = self.items(key_items())?;
+        let listed = listed_keys(projection);
+        let has_list = listed.is_some();
+        let is_key = |item: &Item| !has_list && !item.aggregates;
+        let key_items = listed.unwrap_or_else(|| items.iter().filter(|item| is_key(item)).collect());
+        let (key_variables, mut keys) = self.items(key_items.iter().copied())?;
         let mut passed: BTreeSet<Column> = (starred.iter().map(|(_, key)| key).chain(&key_variables))
             .map(|key| key.column)
             .collect();
@@ -178,13 +204,17 @@ impl<'a> Binder<'a> {
         passed.retain(|passed| keys.binary_search_by_key(passed, |(column, _)| *column).is_err());
         keys.extend(passed.into_iter().map(|column| (column, Expr::Column(column))));
         let input = self.scope.clone();
-        self.scope.replace(starred.iter().copied());
+        self.scope.replace(starred.iter().copied().filter(|_| !has_list));
         self.scope.ungrouped = input.own().map(|(name, _)| name).collect();
-        // Beside an aggregation only a key that is a variable or a property may be named again.
-        let simple = key_items().zip(key_variables.iter().copied());
-        self.see_projected(simple.filter(|(item, _)| root_of(&item.value).is_some()));
+        // Without a list of keys, only a key that is a variable or a property may be named again beside an aggregation.
+        let mut visible = Vec::from_iter(key_items.into_iter().zip(key_variables.iter().copied()));
+        visible.retain(|(item, _)| has_list || root_of(&item.value).is_some());
+        self.see_projected(visible.iter().copied());
+        for (name, _) in starred.iter().filter(|_| has_list) {
+            self.variable(name, at)?;
+        }
         (self.grouped.input, self.grouped.aggregates) = (input, Some(Vec::new()));
-        let (totals, values) = self.items(items.iter().filter(|item| item.aggregates))?;
+        let (totals, values) = self.items(items.iter().filter(|item| !is_key(item)))?;
         let aggregates = mem::take(&mut self.grouped).aggregates.unwrap_or_default();
         operators.push(Operator::Aggregate(Grouping {
             keys,
@@ -196,8 +226,11 @@ impl<'a> Binder<'a> {
         let (mut keys, mut totals) = (key_variables.into_iter(), totals.into_iter());
         let in_order = items
             .iter()
-            .map(|item| if item.aggregates { totals.next() } else { keys.next() });
-        Ok(in_order.flatten().collect())
+            .map(|item| if is_key(item) { keys.next() } else { totals.next() });
+        Ok((
+            in_order.flatten().collect(),
+            if has_list { visible } else { Vec::new() },
+        ))
     }
 
     /// A key that is the name of an item stands for that item. So does a key that repeats the expression of an item, even if
@@ -271,6 +304,17 @@ impl<'a> Binder<'a> {
             bound => Ok(bound),
         }
     }
+}
+
+/// Returns the keys that `GROUP BY` lists. A key that is the alias of an item stands for that item.
+fn listed_keys(projection: &Projection) -> Option<Vec<&Item>> {
+    let Some(GroupBy::Keys(keys)) = &projection.group_by else {
+        return None;
+    };
+    let named = projection.items.iter().filter(|item| item.is_named);
+    let by_alias = BTreeMap::from_iter(named.map(|item| (&item.name, item)));
+    let aliased = |key: &Item| by_alias.get(&key.name).copied().filter(|_| key.is_named);
+    Some(keys.iter().map(|key| aliased(key).unwrap_or(key)).collect())
 }
 
 fn check_names(items: &[Item], needs_names: bool) -> Result<()> {

@@ -107,7 +107,7 @@ impl<'a> Binder<'a> {
         let variable = self.scope.get(name);
         if variable.is_none() && self.scope.ungrouped.contains(name) {
             let message = format!(
-                "{} is used in an expression with an aggregation, but is not a grouping key: make it a separate item of WITH or RETURN",
+                "{} is neither aggregated nor a grouping key: list it in GROUP BY, or without GROUP BY make it a separate item of WITH or RETURN",
                 quoted(name)
             );
             return Err(Error::syntax(at.0, "AmbiguousAggregationExpression", message));

@@ -26,7 +26,7 @@ impl<'a> Binder<'a> {
         let arguments = vec![
             self.checked(&search.index, "VECTOR INDEX", Kinds::STRING)?,
             self.checked(&search.limit, "LIMIT", Kinds::INTEGER)?,
-            self.checked(&search.vector, "SEARCH", Kinds::LIST)?,
+            self.checked(&search.vector, "SEARCH", Kinds::LIST.or(Kinds::VECTOR))?,
             Expr::List(filters),
             Expr::Constant(Datum::Boolean(is_edge)),
         ];

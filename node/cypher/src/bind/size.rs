@@ -83,6 +83,7 @@ fn text_bytes(kind: &ExprKind) -> usize {
         ExprKind::Map(entries) => keys_bytes(entries),
         ExprKind::MapProjection(_, _, entries) => keys_bytes(entries),
         ExprKind::HasLabels(_, labels) => labels_bytes(labels),
+        ExprKind::HasDynamicLabels(_, mixed) => labels_bytes(&mixed.labels),
         _ => 0,
     }
 }

@@ -319,7 +319,7 @@ impl<'a> Binder<'a> {
         let (column, known) = (self.column(), known.element());
         let (body, _) = self.in_inner_scope(at, |this| {
             this.scope.insert(&name.text, Variable { column, known });
-            this.clauses(body, Purpose::Call)
+            this.clauses(body, Purpose::Call, true)
         })?;
         Ok(Update::Subquery {
             operators: vec![
@@ -339,6 +339,7 @@ fn check_creatable(pattern: &Pattern, needs_direction: bool) -> Result<()> {
         let mut labels = node.labels.iter().flat_map(Labels::conjuncts);
         if pattern.shortest.is_some()
             || pattern.selector.is_some()
+            || pattern.mode.is_some()
             || pattern.filter.is_some()
             || node.filter.is_some()
             || node.mixed_labels.is_some()

@@ -115,6 +115,7 @@ fn kinds_of(type_name: &str) -> Kinds {
         "NODE" => Kinds::NODE,
         "RELATIONSHIP" => Kinds::EDGE,
         "PATH" => Kinds::PATH,
+        "VECTOR" => Kinds::VECTOR,
         list if list.starts_with("LIST") => Kinds::LIST,
         _ => Kinds::ANY,
     }

@@ -6,6 +6,9 @@
 // AGGREGATE collect(value :: ANY) :: LIST
 // Returns a list of the values that are not null.
 
+// AGGREGATE collect_list(value :: ANY) :: LIST
+// Does the same as `collect`.
+
 // AGGREGATE count(value :: ANY) :: INTEGER
 // Returns the number of values that are not null. `count(*)` returns the number of rows.
 
@@ -14,6 +17,12 @@
 
 // AGGREGATE min(value :: ANY) :: ANY
 // Returns the smallest value in the order of `ORDER BY`. Nulls are ignored.
+
+// AGGREGATE percentile_cont(value :: NUMBER, fraction :: NUMBER) :: NUMBER
+// Does the same as `percentileCont`.
+
+// AGGREGATE percentile_disc(value :: NUMBER, fraction :: NUMBER) :: NUMBER
+// Does the same as `percentileDisc`.
 
 // AGGREGATE percentileCont(value :: NUMBER, fraction :: NUMBER) :: NUMBER
 // Returns the percentile for a fraction from 0.0 to 1.0, interpolated between the two nearest values. A percentile
@@ -24,6 +33,12 @@
 
 // AGGREGATE stDev(value :: NUMBER) :: FLOAT
 // Returns the sample standard deviation of the values that are not null. It is 0.0 for one value, and null for none.
+
+// AGGREGATE stdev_pop(value :: NUMBER) :: FLOAT
+// Does the same as `stDevP`.
+
+// AGGREGATE stdev_samp(value :: NUMBER) :: FLOAT
+// Does the same as `stDev`.
 
 // AGGREGATE stDevP(value :: NUMBER) :: FLOAT
 // Returns the population standard deviation of the values that are not null, or null if there are none.
@@ -59,8 +74,15 @@
 // FUNCTION nodes(path :: PATH) :: LIST
 // Returns the nodes of a path, in order.
 
+// FUNCTION path_length(path :: PATH) :: INTEGER
+// Does the same as `length`.
+
 // FUNCTION properties(value :: NODE | RELATIONSHIP | MAP) :: MAP
 // Returns the properties of a node or relationship as a map. A map is returned unchanged.
+
+// FUNCTION property_exists(entity :: NODE | RELATIONSHIP, key :: STRING) :: BOOLEAN
+// Returns whether a node or relationship has a property. The key has no quotes, as in `property_exists(n, name)`.
+CASE WHEN entity IS NOT NULL THEN entity[key] IS NOT NULL END
 
 // FUNCTION relationships(path :: PATH) :: LIST
 // Returns the relationships of a path, in order.
@@ -84,6 +106,44 @@
 
 // [Lists]
 
+// FUNCTION all(variable :: VARIABLE, list :: LIST, condition :: BOOLEAN) :: BOOLEAN
+// Returns whether a condition holds for every element, as in `all(x IN list WHERE x > 0)`.
+
+// FUNCTION allReduce(total :: VARIABLE, initial :: ANY, variable :: VARIABLE, list :: LIST, step :: ANY,
+//   condition :: BOOLEAN) :: BOOLEAN
+// Returns whether a condition holds after every step of `reduce`, as in `allReduce(sum = 0, x IN list | sum + x, sum <
+// 10)`.
+
+// FUNCTION any(variable :: VARIABLE, list :: LIST, condition :: BOOLEAN) :: BOOLEAN
+// Returns whether a condition holds for at least one element, as in `any(x IN list WHERE x > 0)`.
+
+// FUNCTION cardinality(value :: LIST | MAP | PATH) :: INTEGER
+// Returns the number of elements in a list, of keys in a map, or of nodes and relationships in a path.
+
+// FUNCTION coll.distinct(list :: LIST) :: LIST
+// Returns the first occurrence of each value.
+
+// FUNCTION coll.flatten(list :: LIST, depth? :: INTEGER) :: LIST
+// Replaces the lists in a list by their elements, down to a depth that is 1 by default.
+
+// FUNCTION coll.indexOf(list :: LIST, value :: ANY) :: INTEGER
+// Returns the position of the first element that equals a value, or -1.
+
+// FUNCTION coll.insert(list :: LIST, position :: INTEGER, value :: ANY) :: LIST
+// Inserts a value at a position from 0 to the size of the list.
+
+// FUNCTION coll.max(list :: LIST) :: ANY
+// Returns the largest element in the order of `ORDER BY`, in which null is the largest value.
+
+// FUNCTION coll.min(list :: LIST) :: ANY
+// Returns the smallest element in the order of `ORDER BY`.
+
+// FUNCTION coll.remove(list :: LIST, position :: INTEGER) :: LIST
+// Removes the element at a position, which must exist.
+
+// FUNCTION coll.sort(list :: LIST) :: LIST
+// Sorts a list in the order of `ORDER BY`.
+
 // FUNCTION head(list :: LIST) :: ANY
 // Returns the first element of a list, or null if the list is empty.
 
@@ -93,15 +153,24 @@
 // FUNCTION last(list :: LIST) :: ANY
 // Returns the last element of a list, or null if the list is empty.
 
+// FUNCTION none(variable :: VARIABLE, list :: LIST, condition :: BOOLEAN) :: BOOLEAN
+// Returns whether a condition holds for no element, as in `none(x IN list WHERE x > 0)`.
+
 // FUNCTION range(start :: INTEGER, end :: INTEGER, step? :: INTEGER) :: LIST
 // Returns the integers from `start` up to and including `end`. The default step is 1. The step can be negative, but
 // not 0.
 
+// FUNCTION reduce(total :: VARIABLE, initial :: ANY, variable :: VARIABLE, list :: LIST, step :: ANY) :: ANY
+// Combines the elements of a list from left to right, as in `reduce(sum = 0, x IN list | sum + x)`.
+
 // FUNCTION reverse(value :: LIST | STRING) :: LIST | STRING
 // Returns the elements of a list, or the characters of a string, in reverse order.
 
-// FUNCTION size(value :: LIST | STRING) :: INTEGER
-// Returns the number of elements in a list, or the number of Unicode code points in a string.
+// FUNCTION single(variable :: VARIABLE, list :: LIST, condition :: BOOLEAN) :: BOOLEAN
+// Returns whether a condition holds for exactly one element, as in `single(x IN list WHERE x > 0)`.
+
+// FUNCTION size(value :: LIST | STRING | VECTOR) :: INTEGER
+// Returns the number of elements in a list or a vector, or the number of Unicode code points in a string.
 
 // FUNCTION tail(list :: LIST) :: LIST
 // Returns a list without its first element.
@@ -126,11 +195,15 @@
 // FUNCTION ltrim(input :: STRING, characters? :: STRING) :: STRING
 // Removes the given characters, or whitespace by default, from the start of a string.
 
+// FUNCTION normalize(input :: STRING, form? :: STRING) :: STRING
+// Converts a string to a normal form of Unicode. The form is `NFC`, `NFD`, `NFKC` or `NFKD`, and is written without
+// quotes. The default is `NFC`.
+
 // FUNCTION randomUUID() :: STRING
 // Returns a random UUID of version 4.
 
-// FUNCTION replace(text :: STRING, search :: STRING, replacement :: STRING) :: STRING
-// Replaces every occurrence of `search` in a string.
+// FUNCTION replace(text :: STRING, search :: STRING, replacement :: STRING, limit? :: INTEGER) :: STRING
+// Replaces every occurrence of `search` in a string, or only the first `limit` occurrences.
 
 // FUNCTION right(text :: STRING, length :: INTEGER) :: STRING
 // Returns the last `length` characters of a string.
@@ -141,6 +214,15 @@
 // FUNCTION split(text :: STRING, delimiter :: STRING | LIST) :: LIST
 // Splits a string at every occurrence of the delimiter, or of any delimiter in a list of up to 256. An empty delimiter
 // splits the string into its characters.
+
+// FUNCTION string.indexOf(text :: STRING, search :: STRING) :: INTEGER
+// Returns the position of the first occurrence of `search`, or -1.
+
+// FUNCTION string.join(texts :: LIST<STRING>, delimiter :: STRING) :: STRING
+// Joins strings with a delimiter between them. Nulls are skipped.
+
+// FUNCTION string.regexReplace(text :: STRING, regex :: STRING, replacement :: STRING) :: STRING
+// Replaces every match of a regular expression. `$1` in the replacement stands for the first group.
 
 // FUNCTION substring(text :: STRING, start :: INTEGER, length? :: INTEGER) :: STRING
 // Returns `length` characters from the position `start`, which counts from 0. Without a length, it returns the rest of
@@ -158,10 +240,6 @@
 
 // FUNCTION upper(input :: STRING) :: STRING
 // Is another name for `toUpper`.
-
-// FUNCTION normalize(input :: STRING, form? :: STRING) :: STRING
-// Converts a string to a normal form of Unicode. The form is `NFC`, `NFD`, `NFKC` or `NFKD`, and is written without
-// quotes. The default is `NFC`.
 
 // [Mathematics]
 
@@ -183,11 +261,20 @@
 // FUNCTION ceil(x :: NUMBER) :: FLOAT
 // Rounds `x` up to a whole number.
 
+// FUNCTION ceiling(x :: NUMBER) :: FLOAT
+// Does the same as `ceil`.
+
 // FUNCTION cos(angle :: NUMBER) :: FLOAT
 // Returns the cosine of an angle in radians.
 
+// FUNCTION cosh(number :: NUMBER) :: FLOAT
+// Returns the hyperbolic cosine.
+
 // FUNCTION cot(angle :: NUMBER) :: FLOAT
 // Returns the cotangent of an angle in radians.
+
+// FUNCTION coth(number :: NUMBER) :: FLOAT
+// Returns the hyperbolic cotangent, which is NaN for 0.
 
 // FUNCTION degrees(angle :: NUMBER) :: FLOAT
 // Converts radians to degrees.
@@ -206,6 +293,9 @@
 
 // FUNCTION isNaN(x :: NUMBER) :: BOOLEAN
 // Returns true if `x` is the floating-point value NaN.
+
+// FUNCTION ln(x :: NUMBER) :: FLOAT
+// Does the same as `log`.
 
 // FUNCTION log(x :: NUMBER) :: FLOAT
 // Returns the natural logarithm of `x`.
@@ -233,11 +323,17 @@
 // FUNCTION sin(angle :: NUMBER) :: FLOAT
 // Returns the sine of an angle in radians.
 
+// FUNCTION sinh(number :: NUMBER) :: FLOAT
+// Returns the hyperbolic sine.
+
 // FUNCTION sqrt(x :: NUMBER) :: FLOAT
 // Returns the square root of `x`.
 
 // FUNCTION tan(angle :: NUMBER) :: FLOAT
 // Returns the tangent of an angle in radians.
+
+// FUNCTION tanh(number :: NUMBER) :: FLOAT
+// Returns the hyperbolic tangent.
 
 // [Type conversion]
 
@@ -262,13 +358,13 @@
 // FUNCTION toBooleanOrNull(value :: ANY) :: BOOLEAN
 // Works like `toBoolean`, but returns null for a type that cannot be converted.
 
-// FUNCTION toFloatList(list :: LIST) :: LIST
+// FUNCTION toFloatList(list :: LIST | VECTOR) :: LIST
 // Applies `toFloatOrNull` to every element of a list.
 
 // FUNCTION toFloatOrNull(value :: ANY) :: FLOAT
 // Works like `toFloat`, but returns null for a type that cannot be converted.
 
-// FUNCTION toIntegerList(list :: LIST) :: LIST
+// FUNCTION toIntegerList(list :: LIST | VECTOR) :: LIST
 // Applies `toIntegerOrNull` to every element of a list.
 
 // FUNCTION toIntegerOrNull(value :: ANY) :: INTEGER
@@ -285,9 +381,10 @@
 
 // [Dates and times]
 
-// FUNCTION date(source? :: STRING | MAP | TEMPORAL) :: DATE
+// FUNCTION date(source? :: STRING | MAP | TEMPORAL, pattern? :: STRING) :: DATE
 // Creates a date from an ISO 8601 string, a map of fields or another temporal value. Without an argument, it works
 // like `date.statement()`.
+// With a [pattern](../cypher-25.md#patterns-of-dates-and-durations), it reads a string of that format.
 
 // FUNCTION date.realtime(timezone? :: STRING | MAP) :: DATE
 // Works like `date.statement`, because a statement reads the clock only once.
@@ -301,9 +398,16 @@
 // FUNCTION date.truncate(unit :: STRING, value :: TEMPORAL, fields? :: MAP) :: DATE
 // Truncates a value to a unit such as `'month'`, and then sets the given fields.
 
-// FUNCTION datetime(source? :: STRING | MAP | TEMPORAL) :: DATETIME
+// FUNCTION datetime(source? :: STRING | MAP | TEMPORAL, pattern? :: STRING) :: DATETIME
 // Creates a date and time with a time zone from an ISO 8601 string, a map of fields or another temporal value. Without
 // an argument, it works like `datetime.statement()`.
+// With a [pattern](../cypher-25.md#patterns-of-dates-and-durations), it reads a string of that format.
+
+// FUNCTION datetime.fromEpoch(seconds :: INTEGER, nanoseconds :: INTEGER) :: DATETIME
+// Creates a date and time in UTC from the seconds and nanoseconds since 1970-01-01T00:00Z.
+
+// FUNCTION datetime.fromEpochMillis(milliseconds :: INTEGER) :: DATETIME
+// Creates a date and time in UTC from the milliseconds since 1970-01-01T00:00Z.
 
 // FUNCTION datetime.realtime(timezone? :: STRING | MAP) :: DATETIME
 // Works like `datetime.statement`, because a statement reads the clock only once.
@@ -317,9 +421,19 @@
 // FUNCTION datetime.truncate(unit :: STRING, value :: TEMPORAL, fields? :: MAP) :: DATETIME
 // Truncates a value to a unit such as `'month'`, and then sets the given fields.
 
-// FUNCTION localdatetime(source? :: STRING | MAP | TEMPORAL) :: LOCAL DATETIME
+// FUNCTION format(value :: TEMPORAL | DURATION, pattern? :: STRING) :: STRING
+// Writes a value by a [pattern](../cypher-25.md#patterns-of-dates-and-durations), or else in ISO 8601.
+
+// FUNCTION local_datetime(source? :: STRING | MAP | TEMPORAL, pattern? :: STRING) :: LOCAL DATETIME
+// Does the same as `localdatetime`.
+
+// FUNCTION local_time(source? :: STRING | MAP | TEMPORAL, pattern? :: STRING) :: LOCAL TIME
+// Does the same as `localtime`.
+
+// FUNCTION localdatetime(source? :: STRING | MAP | TEMPORAL, pattern? :: STRING) :: LOCAL DATETIME
 // Creates a date and time without a time zone from an ISO 8601 string, a map of fields or another temporal value.
 // Without an argument, it works like `localdatetime.statement()`.
+// With a [pattern](../cypher-25.md#patterns-of-dates-and-durations), it reads a string of that format.
 
 // FUNCTION localdatetime.realtime(timezone? :: STRING | MAP) :: LOCAL DATETIME
 // Works like `localdatetime.statement`, because a statement reads the clock only once.
@@ -333,9 +447,10 @@
 // FUNCTION localdatetime.truncate(unit :: STRING, value :: TEMPORAL, fields? :: MAP) :: LOCAL DATETIME
 // Truncates a value to a unit such as `'month'`, and then sets the given fields.
 
-// FUNCTION localtime(source? :: STRING | MAP | TEMPORAL) :: LOCAL TIME
+// FUNCTION localtime(source? :: STRING | MAP | TEMPORAL, pattern? :: STRING) :: LOCAL TIME
 // Creates a time of day without a time zone from an ISO 8601 string, a map of fields or another temporal value.
 // Without an argument, it works like `localtime.statement()`.
+// With a [pattern](../cypher-25.md#patterns-of-dates-and-durations), it reads a string of that format.
 
 // FUNCTION localtime.realtime(timezone? :: STRING | MAP) :: LOCAL TIME
 // Works like `localtime.statement`, because a statement reads the clock only once.
@@ -349,9 +464,10 @@
 // FUNCTION localtime.truncate(unit :: STRING, value :: TEMPORAL, fields? :: MAP) :: LOCAL TIME
 // Truncates a value to a unit such as `'hour'`, and then sets the given fields.
 
-// FUNCTION time(source? :: STRING | MAP | TEMPORAL) :: TIME
+// FUNCTION time(source? :: STRING | MAP | TEMPORAL, pattern? :: STRING) :: TIME
 // Creates a time of day with a UTC offset from an ISO 8601 string, a map of fields or another temporal value. Without
 // an argument, it works like `time.statement()`.
+// With a [pattern](../cypher-25.md#patterns-of-dates-and-durations), it reads a string of that format.
 
 // FUNCTION time.realtime(timezone? :: STRING | MAP) :: TIME
 // Works like `time.statement`, because a statement reads the clock only once.
@@ -365,19 +481,20 @@
 // FUNCTION time.truncate(unit :: STRING, value :: TEMPORAL, fields? :: MAP) :: TIME
 // Truncates a value to a unit such as `'hour'`, and then sets the given fields.
 
-// FUNCTION datetime.fromEpoch(seconds :: INTEGER, nanoseconds :: INTEGER) :: DATETIME
-// Creates a date and time in UTC from the seconds and nanoseconds since 1970-01-01T00:00Z.
-
-// FUNCTION datetime.fromEpochMillis(milliseconds :: INTEGER) :: DATETIME
-// Creates a date and time in UTC from the milliseconds since 1970-01-01T00:00Z.
-
 // FUNCTION timestamp() :: INTEGER
 // Returns the start of the statement in milliseconds since 1970-01-01T00:00Z.
 
+// FUNCTION zoned_datetime(source? :: STRING | MAP | TEMPORAL, pattern? :: STRING) :: DATETIME
+// Does the same as `datetime`.
+
+// FUNCTION zoned_time(source? :: STRING | MAP | TEMPORAL, pattern? :: STRING) :: TIME
+// Does the same as `time`.
+
 // [Durations]
 
-// FUNCTION duration(source :: STRING | MAP | DURATION) :: DURATION
+// FUNCTION duration(source :: STRING | MAP | DURATION, pattern? :: STRING) :: DURATION
 // Creates a duration from an ISO 8601 string such as `'P1DT2H'`, or from a map such as `{days: 1, hours: 2}`.
+// With a [pattern](../cypher-25.md#patterns-of-dates-and-durations), it reads a string of that format.
 
 // FUNCTION duration.between(from :: TEMPORAL, to :: TEMPORAL) :: DURATION
 // Returns the time between two values in months, days and seconds.
@@ -390,6 +507,9 @@
 
 // FUNCTION duration.inSeconds(from :: TEMPORAL, to :: TEMPORAL) :: DURATION
 // Returns the time between two values in seconds, including fractions of a second.
+
+// FUNCTION duration_between(from :: TEMPORAL, to :: TEMPORAL) :: DURATION
+// Does the same as `duration.between`.
 
 // [Points]
 
@@ -411,13 +531,39 @@
 
 // [Vectors]
 
-// FUNCTION vector.similarity.cosine(a :: LIST<FLOAT>, b :: LIST<FLOAT>) :: FLOAT
-// Returns (1 + cos) / 2 for the angle between two vectors. The vectors are lists of numbers of the same length, which
+// FUNCTION vector(coordinates :: LIST | STRING, dimensions :: INTEGER, type :: KEYWORD) :: VECTOR
+// Creates a [vector](../vectors-and-uuids.md), as in `vector([1, 2], 2, FLOAT32)`. In a type of integers, floats lose
+// their fractions.
+
+// FUNCTION vector.similarity.cosine(a :: VECTOR | LIST<FLOAT>, b :: VECTOR | LIST<FLOAT>) :: FLOAT
+// Returns (1 + cos) / 2 for the angle between two vectors. Both must have the same number of coordinates, which
 // are rounded to 32 bits. A vector of zeros is an error.
 
-// FUNCTION vector.similarity.euclidean(a :: LIST<FLOAT>, b :: LIST<FLOAT>) :: FLOAT
-// Returns 1 / (1 + d²) for the distance d between two vectors. The vectors are lists of numbers of the same length,
+// FUNCTION vector.similarity.euclidean(a :: VECTOR | LIST<FLOAT>, b :: VECTOR | LIST<FLOAT>) :: FLOAT
+// Returns 1 / (1 + d²) for the distance d between two vectors. Both must have the same number of coordinates,
 // which are rounded to 32 bits.
+
+// FUNCTION vector_dimension_count(vector :: VECTOR) :: INTEGER
+// Returns the number of coordinates.
+
+// FUNCTION vector_distance(a :: VECTOR, b :: VECTOR, metric :: KEYWORD) :: FLOAT
+// Returns a distance, which is computed in 32 bits. The metric is `EUCLIDEAN`, `EUCLIDEAN_SQUARED`, `MANHATTAN`,
+// `COSINE` (1 − cos), `DOT` (the negated product) or `HAMMING` (the number of different coordinates).
+
+// FUNCTION vector_norm(vector :: VECTOR, metric :: KEYWORD) :: FLOAT
+// Returns the `EUCLIDEAN` or `MANHATTAN` distance from the origin.
+
+// [UUIDs]
+
+// FUNCTION uuid(source? :: STRING | INTEGER, leastSignificantBits? :: INTEGER) :: UUID
+// Creates a [UUID](../vectors-and-uuids.md) from a string, or from its upper and lower 64 bits. Without an argument, it
+// creates a new UUID of version 7, which begins with the time of the statement.
+
+// FUNCTION uuid.leastSignificantBits(uuid :: UUID) :: INTEGER
+// Returns the lower 64 bits.
+
+// FUNCTION uuid.mostSignificantBits(uuid :: UUID) :: INTEGER
+// Returns the upper 64 bits.
 
 // [LOAD CSV]
 

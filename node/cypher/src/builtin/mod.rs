@@ -149,6 +149,12 @@ mod tests {
     use super::*;
     use crate::{Procedures, compile};
 
+    const ORACLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/oracle");
+
+    fn has_input_of_type(builtin: &Builtin, name: &str) -> bool {
+        builtin.inputs.iter().any(|input| input.type_name == name)
+    }
+
     fn call_of(builtin: &Builtin) -> String {
         let arguments = Vec::from_iter((0..builtin.required_inputs()).map(|number| format!("$p{number}")));
         format!("{}({})", builtin.name, arguments.join(", "))
@@ -156,8 +162,12 @@ mod tests {
 
     #[test]
     fn every_entry_of_the_catalogue_can_be_planned() {
-        // The argument of exists() has to be a property or a pattern.
-        let functions = Builtin::functions().filter(|function| function.name != "exists");
+        let takes_only_values = |function: &&Builtin| {
+            !matches!(function.name, "exists" | "property_exists")
+                && !has_input_of_type(function, "VARIABLE")
+                && !has_input_of_type(function, "KEYWORD")
+        };
+        let functions = Builtin::functions().filter(takes_only_values);
         let statements = functions
             .map(|function| format!("RETURN {}", call_of(function)))
             .chain(Builtin::procedures().map(|procedure| format!("CALL {}", call_of(procedure))));
@@ -170,11 +180,12 @@ mod tests {
     fn the_arguments_of_every_entry_are_compared_with_neo4j() {
         // Neo4j 5.26 Community lacks the first three, and the argument of the last is not a value.
         let exempt = ["cid", "db.cdc.query", "distance", "exists"];
-        let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/oracle/cases")).unwrap();
+        let folders = ["cases", "cases-2026"].map(|name| std::fs::read_dir(format!("{ORACLE}/{name}")).unwrap());
+        let files = folders.into_iter().flatten();
         let cases = String::from_iter(files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()));
         let with_arguments = Builtin::functions()
             .chain(Builtin::procedures())
-            .filter(|builtin| !builtin.inputs.is_empty());
+            .filter(|builtin| !builtin.inputs.is_empty() && !has_input_of_type(builtin, "VARIABLE"));
         let missing = with_arguments
             .map(|builtin| builtin.name)
             .filter(|name| !name.starts_with("kotoba.") && !exempt.contains(name))
@@ -182,6 +193,22 @@ mod tests {
             .filter(|name| !name.starts_with(gds::PREFIX))
             .filter(|name| !cases.contains(&format!("@{name}(")));
         assert_eq!(Vec::from_iter(missing), [""; 0], "these need a line with :vary");
+    }
+
+    #[test]
+    fn every_function_of_neo4j_is_offered_or_named_as_missing() {
+        let read = |path: &str| std::fs::read_to_string(format!("{ORACLE}/{path}")).unwrap();
+        let recording = read("cases-2026/function-names.answers");
+        let names = Vec::from_iter(recording.lines().filter_map(|line| line.strip_prefix("    row: ")));
+        assert!(names.len() > 150, "{names:?}");
+        let manual = read("../../../docs/from-neo4j.md");
+        let (_, missing) = manual.split_once("## What is missing").unwrap();
+        for name in names.into_iter().map(|name| name.trim_matches('"')) {
+            assert!(
+                Builtin::function(name).is_some() || missing.contains(&format!("`{name}`")),
+                "{name}"
+            );
+        }
     }
 
     #[test]

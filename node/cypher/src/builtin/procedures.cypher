@@ -37,7 +37,7 @@ WITH labels(node) AS nodeLabels, collect(DISTINCT node) AS nodes
 CALL (nodes) {
   UNWIND nodes AS node
   UNWIND keys(node) AS key
-  WITH key, count(*) AS count, collect(DISTINCT kotoba.propertyType(node[key])) AS types
+  WITH key, count(*) AS count, collect(DISTINCT kotoba.schemaType(node[key])) AS types
   RETURN collect({key: key, count: count, types: COLLECT { UNWIND types AS type RETURN type ORDER BY type }}) AS properties
 }
 UNWIND CASE properties WHEN [] THEN [{count: 0}] ELSE properties END AS property
@@ -57,7 +57,7 @@ WITH type(rel) AS relType, collect(DISTINCT rel) AS rels
 CALL (rels) {
   UNWIND rels AS rel
   UNWIND keys(rel) AS key
-  WITH key, count(*) AS count, collect(DISTINCT kotoba.propertyType(rel[key])) AS types
+  WITH key, count(*) AS count, collect(DISTINCT kotoba.schemaType(rel[key])) AS types
   RETURN collect({key: key, count: count, types: COLLECT { UNWIND types AS type RETURN type ORDER BY type }}) AS properties
 }
 UNWIND CASE properties WHEN [] THEN [{count: 0}] ELSE properties END AS property
@@ -130,13 +130,13 @@ RETURN null AS id, 'system' AS name, null AS creationDate
 
 // [Search]
 
-// WRITE db.create.setNodeVectorProperty(node :: NODE, key :: STRING, vector :: LIST<FLOAT>)
+// WRITE db.create.setNodeVectorProperty(node :: NODE, key :: STRING, vector :: VECTOR | LIST<FLOAT>)
 // Sets a property of a node to a vector, whose elements are rounded to 32 bits.
 
-// WRITE db.create.setRelationshipVectorProperty(relationship :: RELATIONSHIP, key :: STRING, vector :: LIST<FLOAT>)
+// WRITE db.create.setRelationshipVectorProperty(relationship :: RELATIONSHIP, key :: STRING, vector :: VECTOR | LIST<FLOAT>)
 // Sets a property of a relationship to a vector, whose elements are rounded to 32 bits.
 
-// WRITE db.create.setVectorProperty(node :: NODE, key :: STRING, vector :: LIST<FLOAT>) :: (node :: NODE)
+// WRITE db.create.setVectorProperty(node :: NODE, key :: STRING, vector :: VECTOR | LIST<FLOAT>) :: (node :: NODE)
 // Does the same as `db.create.setNodeVectorProperty`, and returns the node. Older programs call it.
 CALL db.create.setNodeVectorProperty(node, key, vector) RETURN node
 
@@ -183,8 +183,8 @@ CALL db.create.setNodeVectorProperty(node, key, vector) RETURN node
 // [The server]
 
 // DBMS dbms.components() :: (name :: STRING, versions :: LIST<STRING>, edition :: STRING)
-// Returns the Neo4j version that KotobaDB reports to tools, which choose their statements by that version.
-RETURN 'Neo4j Kernel' AS name, ['5.26.0'] AS versions, 'community' AS edition
+// Returns the Neo4j version that KotobaDB reports to tools, which choose their statements by that version. Unless
+// that is 5.26, a second row lists the versions of Cypher.
 
 // DBMS dbms.databases() :: (name :: STRING, type :: STRING, aliases :: LIST<STRING>, access :: STRING,
 //   currentStatus :: STRING, default :: BOOLEAN, home :: BOOLEAN, address :: STRING, role :: STRING, writer :: BOOLEAN,
@@ -192,7 +192,7 @@ RETURN 'Neo4j Kernel' AS name, ['5.26.0'] AS versions, 'community' AS edition
 //   serverID :: STRING, currentPrimariesCount :: INTEGER, currentSecondariesCount :: INTEGER,
 //   requestedPrimariesCount :: INTEGER, requestedSecondariesCount :: INTEGER, creationTime :: ZONED DATETIME,
 //   lastStartTime :: ZONED DATETIME, lastStopTime :: ZONED DATETIME, store :: STRING, lastCommittedTxn :: INTEGER,
-//   replicationLag :: INTEGER, options :: MAP)
+//   replicationLag :: INTEGER, options :: MAP, defaultLanguage :: STRING)
 // Describes the databases that the user may access, and `system`, like `SHOW DATABASES`. The columns from `databaseID`
 // to `replicationLag` are null.
 CALL kotoba.settings(['server.bolt.advertised_address']) YIELD value AS address
@@ -203,7 +203,8 @@ RETURN name, CASE name WHEN 'system' THEN 'system' ELSE 'standard' END AS type, 
   true AS writer, 'online' AS requestedStatus, '' AS statusMessage, [] AS constituents, null AS databaseID, null AS serverID,
   null AS currentPrimariesCount, null AS currentSecondariesCount, null AS requestedPrimariesCount,
   null AS requestedSecondariesCount, null AS creationTime, null AS lastStartTime, null AS lastStopTime, null AS store,
-  null AS lastCommittedTxn, null AS replicationLag, {} AS options
+  null AS lastCommittedTxn, null AS replicationLag, {} AS options,
+  COLLECT { CALL kotoba.settings(['db.query.default_language']) YIELD value RETURN replace(value, '_', ' ') }[0] AS defaultLanguage
 
 // DBMS dbms.showCurrentUser() :: (username :: STRING, roles :: LIST<STRING>, flags :: LIST<STRING>, user :: STRING)
 // Returns the name and the roles of the current user. `flags` is always empty, and `user` is the same as `username`.

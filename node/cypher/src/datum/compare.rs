@@ -142,12 +142,15 @@ impl Datum {
             Datum::Edge(_) => 2,
             Datum::List(_) => 3,
             Datum::Path(_) => 4,
-            Datum::Other(_) if self.kind() != Kinds::BYTES => 5,
+            Datum::Other(_) => match self.kind() {
+                Kinds::BYTES => 7,
+                Kinds::UUID => 9,
+                _ => 5,
+            },
             Datum::String(_) => 6,
-            Datum::Other(_) => 7,
             Datum::Boolean(_) => 8,
-            Datum::Integer(_) | Datum::Float(_) => 9,
-            Datum::Null => 10,
+            Datum::Integer(_) | Datum::Float(_) => 10,
+            Datum::Null => 11,
         }
     }
 }

@@ -28,7 +28,9 @@ impl Kinds {
     pub const POINT: Kinds = Kinds(1 << 11);
     /// Bytes and links.
     pub const BYTES: Kinds = Kinds(1 << 12);
-    pub const ANY: Kinds = Kinds((1 << 13) - 1);
+    pub const VECTOR: Kinds = Kinds(1 << 13);
+    pub const UUID: Kinds = Kinds(1 << 14);
+    pub const ANY: Kinds = Kinds((1 << 15) - 1);
     pub const NUMBER: Kinds = Kinds::INTEGER.or(Kinds::FLOAT);
     pub const ENTITY: Kinds = Kinds::NODE.or(Kinds::EDGE);
     /// What has keys.
@@ -53,7 +55,7 @@ impl BitOr for Kinds {
 
 impl fmt::Display for Kinds {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        const NAMES: [&str; 13] = [
+        const NAMES: [&str; 15] = [
             "a boolean",
             "an integer",
             "a float",
@@ -67,6 +69,8 @@ impl fmt::Display for Kinds {
             "a duration",
             "a point",
             "bytes",
+            "a vector",
+            "a UUID",
         ];
         if *self == Kinds::ANY {
             return f.write_str("null");
@@ -92,6 +96,8 @@ impl Datum {
             Datum::Other(value) => match **value {
                 Value::Duration(_) => Kinds::DURATION,
                 Value::Point(_) => Kinds::POINT,
+                Value::Vector(_) => Kinds::VECTOR,
+                Value::Uuid(_) => Kinds::UUID,
                 Value::Bytes(_) | Value::Link(_) => Kinds::BYTES,
                 _ => Kinds::INSTANT,
             },

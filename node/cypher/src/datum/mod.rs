@@ -19,7 +19,7 @@ pub use hash::hash_of;
 pub use kinds::Kinds;
 use kotoba_graph::id::EntityId;
 use kotoba_graph::record::Locator;
-use kotoba_graph::value::{Value, ValueRef};
+use kotoba_graph::value::{Value, ValueRef, Vector};
 pub use map::{Map, MapShape};
 pub use reference_systems::{SYSTEMS, name_of_system};
 use shared::Weight;
@@ -56,7 +56,7 @@ pub enum Datum {
     Node(EntityId),
     Edge(Arc<Edge>),
     Path(Shared<Path>),
-    /// Bytes, a link, a point, or a temporal value.
+    /// Bytes, a link, a point, a vector, a UUID, or a temporal value.
     Other(Shared<Value>),
 }
 
@@ -239,6 +239,13 @@ impl Datum {
         }
     }
 
+    pub fn as_vector(&self) -> Option<&Vector> {
+        match self.as_other()? {
+            Value::Vector(vector) => Some(vector),
+            _ => None,
+        }
+    }
+
     /// Returns true, false or unknown. A list is true unless it is empty.
     #[inline]
     pub fn truth(&self) -> Result<Option<bool>> {
@@ -392,7 +399,7 @@ impl From<Value> for Datum {
             Value::List(list) => list.into_iter().map(Datum::from).collect(),
             Value::Map(map) => Map::from_iter(map.into_iter().map(|(key, value)| (key, value.into()))).into(),
             other => {
-                let bytes = if let Value::Bytes(bytes) = &other {
+                let bytes = if let Value::Bytes(bytes) | Value::Vector(Vector { bytes, .. }) = &other {
                     bytes.len()
                 } else {
                     0

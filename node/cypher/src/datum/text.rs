@@ -1,6 +1,6 @@
 //! Values as `toString` writes them.
 
-use kotoba_graph::value::Value;
+use kotoba_graph::value::{Value, Vector};
 
 use super::{Datum, name_of_system};
 use crate::temporal::temporal_text;
@@ -15,6 +15,8 @@ impl Datum {
             Datum::String(text) => Some(String::clone(text)),
             Datum::Other(value) => match &**value {
                 Value::Link(cid) => Some(cid.to_string()),
+                Value::Uuid(uuid) => Some(uuid.to_string()),
+                Value::Vector(vector) => Some(vector_text(vector)),
                 Value::Point(point) => {
                     let [x, y] = [point.x, point.y].map(float_text);
                     let z = point.z.map(|z| format!(", z: {}", float_text(z))).unwrap_or_default();
@@ -29,6 +31,13 @@ impl Datum {
             _ => None,
         }
     }
+}
+
+fn vector_text(vector: &Vector) -> String {
+    vector.expression(|text| match text.parse() {
+        Ok(float) if vector.coordinate_type.is_float() => float_text(float),
+        _ => text,
+    })
 }
 
 /// As Java writes it, which is what programs for Neo4j expect.

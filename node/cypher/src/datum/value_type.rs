@@ -3,6 +3,7 @@
 use std::fmt;
 
 use kotoba_graph::schema::{PropertyTypes, SCALAR_TYPES, scalar_type_of};
+use kotoba_graph::value::{CoordinateType, Value};
 
 use super::Datum;
 
@@ -18,6 +19,9 @@ pub struct ValueType {
 pub enum BaseType {
     /// This holds a position in [`SCALAR_TYPES`].
     Scalar(usize),
+    Uuid,
+    /// A type may leave open the type of the coordinates, and their number.
+    Vector(Option<CoordinateType>, Option<usize>),
     Node,
     Edge,
     Map,
@@ -92,7 +96,13 @@ impl BaseType {
             Datum::Edge(_) => BaseType::Edge,
             Datum::Path(_) => BaseType::Path,
             Datum::String(_) => BaseType::named("STRING")?,
-            scalar => scalar_type_of(&scalar.to_value()?).map_or(BaseType::Any, BaseType::Scalar),
+            scalar => match scalar.as_other() {
+                Some(Value::Uuid(_)) => BaseType::Uuid,
+                Some(Value::Vector(vector)) => {
+                    BaseType::Vector(Some(vector.coordinate_type), Some(vector.dimensions()))
+                }
+                _ => scalar_type_of(&scalar.to_value()?).map_or(BaseType::Any, BaseType::Scalar),
+            },
         })
     }
 
@@ -104,13 +114,22 @@ impl BaseType {
     }
 
     fn contains(&self, value: &Datum) -> bool {
-        let is_scalar = |value: &Datum| matches!(BaseType::of(value), Some(BaseType::Scalar(_) | BaseType::Any));
+        let is_scalar = |value: &Datum| {
+            matches!(
+                BaseType::of(value),
+                Some(BaseType::Scalar(_) | BaseType::Uuid | BaseType::Vector(..) | BaseType::Any)
+            )
+        };
         match (self, value.as_list()) {
             (BaseType::Any, _) => true,
             (BaseType::List(inner), Some(list)) => list.iter().all(|element| inner.contains(element)),
             (BaseType::PropertyValue, Some(list)) => list.iter().all(is_scalar),
             (BaseType::PropertyValue, None) => is_scalar(value),
             (_, Some(_)) => false,
+            (BaseType::Vector(coordinates, dimensions), None) => value.as_vector().is_some_and(|vector| {
+                coordinates.is_none_or(|wanted| wanted == vector.coordinate_type)
+                    && dimensions.is_none_or(|wanted| wanted == vector.dimensions())
+            }),
             (_, None) => BaseType::of(value).as_ref() == Some(self),
         }
     }
@@ -139,6 +158,12 @@ impl fmt::Display for BaseType {
         f.write_str(match self {
             BaseType::List(inner) => return write!(f, "LIST<{inner}>"),
             BaseType::Scalar(scalar) => SCALAR_TYPES[*scalar],
+            BaseType::Vector(Some(coordinates), Some(dimensions)) => {
+                let name = coordinates.name().trim_end_matches("64");
+                return write!(f, "VECTOR<{name} NOT NULL>({dimensions})");
+            }
+            BaseType::Vector(..) => "VECTOR",
+            BaseType::Uuid => "UUID",
             BaseType::Node => "NODE",
             BaseType::Edge => "RELATIONSHIP",
             BaseType::Map => "MAP",

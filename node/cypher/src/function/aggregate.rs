@@ -25,7 +25,7 @@ pub enum Aggregation {
     Projection,
 }
 
-pub const NAMED: [(&str, Aggregation); 10] = [
+pub const NAMED: [(&str, Aggregation); 15] = [
     ("count", Aggregation::Count),
     ("sum", Aggregation::Sum),
     ("avg", Aggregation::Average),
@@ -36,6 +36,11 @@ pub const NAMED: [(&str, Aggregation); 10] = [
     ("stDevP", Aggregation::PopulationDeviation),
     ("percentileCont", Aggregation::ContinuousPercentile),
     ("percentileDisc", Aggregation::DiscretePercentile),
+    ("collect_list", Aggregation::Collect),
+    ("stdev_samp", Aggregation::SampleDeviation),
+    ("stdev_pop", Aggregation::PopulationDeviation),
+    ("percentile_cont", Aggregation::ContinuousPercentile),
+    ("percentile_disc", Aggregation::DiscretePercentile),
 ];
 
 impl Aggregation {

@@ -10,6 +10,7 @@ type Convert = fn(&Datum) -> Option<Datum>;
 
 const ANY: &[Kinds] = &[Kinds::ANY];
 const LIST: &[Kinds] = &[Kinds::LIST];
+const LIST_OR_VECTOR: &[Kinds] = &[Kinds::LIST.or(Kinds::VECTOR)];
 /// These are the zeros of the scripts in the Basic Multilingual Plane. The other nine digits follow each of them.
 const ZEROS: [u32; 37] = [
     0x30, 0x660, 0x6F0, 0x7C0, 0x966, 0x9E6, 0xA66, 0xAE6, 0xB66, 0xBE6, 0xC66, 0xCE6, 0xD66, 0xDE6, 0xE50, 0xED0,
@@ -54,10 +55,12 @@ pub const FUNCTIONS: &[Function] = &[
     Function::new("toStringOrNull", ANY, Kinds::STRING, |a| {
         Ok(string(a.get(0)).unwrap_or_default())
     }),
-    Function::new("toBooleanList", LIST, Kinds::LIST, |a| each(a.list(0), boolean)),
-    Function::new("toIntegerList", LIST, Kinds::LIST, |a| each(a.list(0), integer)),
-    Function::new("toFloatList", LIST, Kinds::LIST, |a| each(a.list(0), float)),
-    Function::new("toStringList", LIST, Kinds::LIST, |a| each(a.list(0), string))
+    Function::new("toBooleanList", LIST, Kinds::LIST, |a| each(a.get(0), boolean)),
+    Function::new("toIntegerList", LIST_OR_VECTOR, Kinds::LIST, |a| {
+        each(a.get(0), integer)
+    }),
+    Function::new("toFloatList", LIST_OR_VECTOR, Kinds::LIST, |a| each(a.get(0), float)),
+    Function::new("toStringList", LIST, Kinds::LIST, |a| each(a.get(0), string))
         .giving_bytes(|a| a.list(0).len() * 128),
 ];
 
@@ -72,8 +75,15 @@ fn strictly(name: &str, value: &Datum, convert: Convert) -> Result<Datum> {
     convert(value).ok_or_else(wrong)
 }
 
-fn each(list: &[Datum], convert: Convert) -> Result<Datum> {
-    Ok(list.iter().map(|value| convert(value).unwrap_or_default()).collect())
+fn each(list: &Datum, convert: Convert) -> Result<Datum> {
+    if let Some(vector) = list.as_vector() {
+        return each(&vector.to_list().into(), convert);
+    }
+    Ok(list
+        .as_elements()
+        .iter()
+        .map(|value| convert(value).unwrap_or_default())
+        .collect())
 }
 
 fn boolean(value: &Datum) -> Option<Datum> {

@@ -5,6 +5,7 @@ use kotoba_graph::id::EntityId;
 use super::{Arguments, Function, length};
 use crate::datum::{Datum, Edge, Kinds, Path};
 use crate::error::Result;
+use crate::hashed::HashSet;
 
 const ENTITY: &[Kinds] = &[Kinds::ENTITY];
 const EDGE: &[Kinds] = &[Kinds::EDGE];
@@ -118,6 +119,9 @@ fn of_path(arguments: &Arguments, part: fn(&Path) -> Result<Datum>) -> Result<Da
 
 /// This tests `:$(labels)`. It takes the labels of an entity, the wanted ones, and whether one of them is enough.
 pub static HAS_DYNAMIC_LABELS: Function = Function::new("a dynamic label", &[Kinds::ANY; 3], Kinds::BOOLEAN, |a| {
+    if a.get(0).is_null() {
+        return Ok(Datum::Null);
+    }
     let wanted = a.get(1).as_names()?;
     let has = |name: &&str| a.get(0).as_elements().iter().any(|own| own.as_str() == Some(name));
     Ok(Datum::Boolean(if a.is_true(2) {
@@ -127,3 +131,12 @@ pub static HAS_DYNAMIC_LABELS: Function = Function::new("a dynamic label", &[Kin
     }))
 })
 .seeing_nulls();
+
+/// This tests that a path repeats no node.
+pub static IS_ACYCLIC: Function = Function::new("ACYCLIC", PATH, Kinds::BOOLEAN, |a| {
+    of_path(a, |path| {
+        Ok(Datum::Boolean(
+            HashSet::from_iter(path.nodes()).len() > path.edges.len(),
+        ))
+    })
+});

@@ -8,7 +8,18 @@ const LIST: &[Kinds] = &[Kinds::LIST];
 const SEQUENCE: Kinds = Kinds::LIST.or(Kinds::STRING);
 
 pub const FUNCTIONS: &[Function] = &[
-    Function::new("size", &[SEQUENCE], Kinds::INTEGER, |a| length(size(a.get(0)))),
+    Function::new("size", &[SEQUENCE.or(Kinds::VECTOR)], Kinds::INTEGER, |a| {
+        length(size(a.get(0)))
+    }),
+    Function::new(
+        "cardinality",
+        &[Kinds::LIST.or(Kinds::MAP).or(Kinds::PATH)],
+        Kinds::INTEGER,
+        |a| length(size(a.get(0))),
+    ),
+    Function::new("vector_dimension_count", &[Kinds::VECTOR], Kinds::INTEGER, |a| {
+        length(size(a.get(0)))
+    }),
     Function::new("isEmpty", &[SEQUENCE.or(Kinds::MAP)], Kinds::BOOLEAN, |a| {
         Ok(Datum::Boolean(size(a.get(0)) == 0))
     }),
@@ -35,7 +46,8 @@ fn size(value: &Datum) -> usize {
         Datum::String(text) => text.chars().count(),
         Datum::List(list) => list.len(),
         Datum::Map(map) => map.len(),
-        _ => 0,
+        Datum::Path(path) => 2 * path.edges.len() + 1,
+        other => other.as_vector().map_or(0, |vector| vector.dimensions()),
     }
 }
 

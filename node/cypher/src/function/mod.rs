@@ -2,6 +2,7 @@
 
 mod aggregate;
 mod area;
+pub mod coll;
 mod conversion;
 mod graph;
 mod list;
@@ -11,25 +12,41 @@ mod point;
 mod regex;
 mod string;
 mod time;
+mod uuid;
 mod vector;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
+pub use self::regex::replace::replace_matches;
 pub use self::regex::{Groups, Regex, Searcher};
 pub use aggregate::{Accumulator, Aggregation};
 pub use area::{area_near, area_of_box};
 pub use conversion::AS_INTEGER;
-pub use graph::{ELEMENT_ID_FORMS, HAS_DYNAMIC_LABELS, RecordPart, entity_of, numeric_element_id};
+pub use graph::{ELEMENT_ID_FORMS, HAS_DYNAMIC_LABELS, IS_ACYCLIC, RecordPart, entity_of, numeric_element_id};
 pub use list::Range;
 pub use math::round_half_up;
 pub use normal_form::IS_NORMALIZED;
 pub use point::field_of_point;
-pub use vector::{VECTOR_RULE, vector_elements};
+pub use string::INTERPOLATE;
+pub use vector::{DISTANCE_METRICS, NORM_METRICS, VECTOR_RULE, vector_elements};
 
 use crate::builtin::Field;
 use crate::datum::{Datum, Kinds, Map};
 use crate::error::{ErrorKind, Result};
+use crate::language::Language;
 use crate::meter::Meter;
+
+/// GQL's names for some functions, each with the name in Cypher.
+const ALIASES: [(&str, &str); 8] = [
+    ("ceiling", "ceil"),
+    ("duration_between", "duration.between"),
+    ("ln", "log"),
+    ("local_datetime", "localdatetime"),
+    ("local_time", "localtime"),
+    ("path_length", "length"),
+    ("zoned_datetime", "datetime"),
+    ("zoned_time", "time"),
+];
 
 type Body = fn(&Arguments) -> Result<Datum>;
 
@@ -45,6 +62,7 @@ pub fn names() -> impl Iterator<Item = &'static str> {
         .map(|function| function.name)
         .chain(others)
         .chain(of_binder)
+        .chain(ALIASES.map(|(alias, _)| alias))
 }
 
 pub struct Function {
@@ -79,6 +97,7 @@ pub struct Ambient {
     pub transaction_began: i128,
     /// The state of its random numbers.
     pub seed: AtomicU64,
+    pub language: Language,
 }
 
 /// Arguments whose types were checked.
@@ -165,8 +184,19 @@ impl Function {
         Function::all().find(|function| function.name.eq_ignore_ascii_case(name))
     }
 
+    /// Finds the function that a statement calls with so many arguments. The name is in lower case.
+    pub fn called(name: &str, arguments: usize) -> Option<&'static Function> {
+        let name = ALIASES
+            .iter()
+            .find(|(alias, _)| *alias == name)
+            .map_or(name, |(_, own)| own);
+        let fits = |function: &&Function| function.name.eq_ignore_ascii_case(name) && arguments <= function.takes.len();
+        Function::all().find(fits).or_else(|| Function::named(name))
+    }
+
     fn all() -> impl Iterator<Item = &'static Function> {
         let tables = [
+            coll::FUNCTIONS,
             conversion::FUNCTIONS,
             graph::FUNCTIONS,
             list::FUNCTIONS,
@@ -175,13 +205,14 @@ impl Function {
             point::FUNCTIONS,
             string::FUNCTIONS,
             time::FUNCTIONS,
+            uuid::FUNCTIONS,
             vector::FUNCTIONS,
         ];
         tables.into_iter().flatten()
     }
 
     pub fn is_random(&self) -> bool {
-        matches!(self.name, "rand" | "randomUUID")
+        self.takes.is_empty() && matches!(self.name, "rand" | "randomUUID" | "uuid")
     }
 
     pub fn check(&self, arguments: &Arguments) -> Result<()> {

@@ -1,6 +1,6 @@
 //! Functions of strings. Positions and lengths count code points.
 
-use super::{Arguments, Function, length};
+use super::{Arguments, Function, length, replace_matches};
 use crate::datum::{Datum, Kinds};
 use crate::error::{ErrorKind, Result};
 
@@ -34,10 +34,14 @@ pub const FUNCTIONS: &[Function] = &[
     Function::new("left", WITH_COUNT, TEXT, |a| Ok(part(a.text(0), 0, a.count(1)?))),
     Function::new("right", WITH_COUNT, TEXT, right),
     Function::new("substring", &[TEXT, Kinds::NUMBER, Kinds::NUMBER], TEXT, substring).requiring(2),
-    Function::new("replace", &[TEXT; 3], TEXT, |a| {
-        Ok(a.text(0).replace(a.text(1), a.text(2)).into())
+    Function::new("replace", &[TEXT, TEXT, TEXT, Kinds::INTEGER], TEXT, |a| {
+        Ok(a.text(0).replacen(a.text(1), a.text(2), replacement_limit(a)?).into())
     })
-    .giving_bytes(|a| a.text(0).matches(a.text(1)).count().saturating_mul(a.text(2).len())),
+    .requiring(3)
+    .giving_bytes(|a| {
+        let replaced = a.text(0).matches(a.text(1)).take(replacement_limit(a).unwrap_or(0));
+        replaced.count().saturating_mul(a.text(2).len())
+    }),
     Function::new("split", &[TEXT, TEXT.or(Kinds::LIST)], Kinds::LIST, split).giving_bytes(split_bytes),
     Function::new("char_length", &[TEXT], Kinds::INTEGER, |a| {
         length(a.text(0).chars().count())
@@ -45,8 +49,33 @@ pub const FUNCTIONS: &[Function] = &[
     Function::new("character_length", &[TEXT], Kinds::INTEGER, |a| {
         length(a.text(0).chars().count())
     }),
-    Function::new("randomUUID", &[], TEXT, random_uuid),
+    Function::new("string.indexOf", &[TEXT; 2], Kinds::INTEGER, |a| {
+        match a.text(0).split_once(a.text(1)) {
+            Some((before, _)) => length(before.chars().count()),
+            None => Ok(Datum::Integer(-1)),
+        }
+    }),
+    Function::new("string.join", &[Kinds::LIST, TEXT], TEXT, join).giving_bytes(joined_bytes),
+    Function::new("string.regexReplace", &[TEXT; 3], TEXT, |a| {
+        replace_matches(a, ErrorKind::Argument)
+    }),
 ];
+
+/// This joins the list of the parts of `s"…"`.
+pub static INTERPOLATE: Function = Function::new("an interpolated string", &[Kinds::LIST], TEXT, |a| {
+    if a.list(0).iter().any(Datum::is_null) {
+        return Ok(Datum::Null);
+    }
+    let refusal = |part: &Datum| {
+        ErrorKind::Type.error(format!(
+            "InvalidArgumentType: {} cannot be a part of a string",
+            part.kind()
+        ))
+    };
+    let texts = a.list(0).iter().map(|part| part.to_text().ok_or_else(|| refusal(part)));
+    texts.collect::<Result<String>>().map(Datum::from)
+})
+.giving_bytes(joined_bytes);
 
 /// This is Java's definition, which excludes the no-break spaces and includes four separators of ASCII.
 pub fn is_whitespace(c: char) -> bool {
@@ -137,12 +166,21 @@ fn split_bytes(arguments: &Arguments) -> usize {
     delimiters.filter_map(Datum::as_str).map(occurrences).sum::<usize>() * PIECE_BYTES
 }
 
-fn random_uuid(arguments: &Arguments) -> Result<Datum> {
-    let high = arguments.random() & !0xf000 | 0x4000;
-    let low = arguments.random() >> 2 | 1 << 63;
-    let digits = format!("{high:016x}{low:016x}");
-    Ok([0..8, 8..12, 12..16, 16..20, 20..32]
-        .map(|group| &digits[group])
-        .join("-")
-        .into())
+fn replacement_limit(arguments: &Arguments) -> Result<usize> {
+    if arguments.values.len() > 3 {
+        arguments.count(3)
+    } else {
+        Ok(usize::MAX)
+    }
+}
+
+fn join(arguments: &Arguments) -> Result<Datum> {
+    let present = arguments.list(0).iter().filter(|element| !element.is_null());
+    let texts = present.map(|element| element.as_str().ok_or_else(|| element.mismatch("string.join()", TEXT)));
+    Ok(texts.collect::<Result<Vec<_>>>()?.join(arguments.text(1)).into())
+}
+
+fn joined_bytes(arguments: &Arguments) -> usize {
+    let delimiters = arguments.list(0).len().saturating_mul(arguments.text(1).len());
+    arguments.get(0).size().saturating_add(delimiters)
 }

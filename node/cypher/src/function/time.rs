@@ -4,7 +4,8 @@ use kotoba_graph::value::Value;
 
 use super::{Arguments, Function};
 use crate::datum::{Datum, Kinds};
-use crate::error::{ErrorKind, Result};
+use crate::error::{Error, ErrorKind, Result, quoted};
+use crate::temporal::pattern::{self, Dialect};
 use crate::temporal::{self, Fields, Form, Measure, Moment, Zone};
 
 const INSTANT: Kinds = Kinds::INSTANT;
@@ -14,7 +15,7 @@ const SOURCE: Kinds = Kinds::STRING.or(Kinds::MAP);
 macro_rules! functions {
     ($($name:literal $form:ident),*; $($others:expr),* $(,)?) => {
         &[$(
-            Function::new($name, &[SOURCE.or(INSTANT)], INSTANT, |a| make(a, Form::$form)).requiring(0),
+            Function::new($name, &[SOURCE.or(INSTANT), Kinds::STRING], INSTANT, |a| make(a, Form::$form)).requiring(0),
             Function::new(concat!($name, ".truncate"), &[Kinds::STRING, INSTANT, Kinds::MAP], INSTANT, |a| {
                 truncate(a, Form::$form)
             }).requiring(2).seeing_nulls(),
@@ -36,7 +37,8 @@ pub const FUNCTIONS: &[Function] = functions![
     Function::new("datetime.fromEpoch", &[Kinds::INTEGER; 2], INSTANT, |a| from_epoch(a, 1_000_000_000)),
     Function::new("datetime.fromEpochMillis", &[Kinds::INTEGER], INSTANT, |a| from_epoch(a, 1_000_000)),
     Function::new("timestamp", &[], Kinds::INTEGER, |a| Ok(Datum::Integer((a.ambient.statement_began / 1_000_000) as i64))),
-    Function::new("duration", &[SOURCE.or(Kinds::DURATION)], Kinds::DURATION, duration),
+    Function::new("duration", &[SOURCE.or(Kinds::DURATION), Kinds::STRING], Kinds::DURATION, duration).requiring(1),
+    Function::new("format", &[INSTANT.or(Kinds::DURATION), Kinds::STRING], Kinds::STRING, format).requiring(1),
     Function::new("duration.between", &[INSTANT; 2], Kinds::DURATION, |a| between(a, Measure::All)),
     Function::new("duration.inMonths", &[INSTANT; 2], Kinds::DURATION, |a| between(a, Measure::Months)),
     Function::new("duration.inDays", &[INSTANT; 2], Kinds::DURATION, |a| between(a, Measure::Days)),
@@ -65,7 +67,37 @@ fn moment(value: &Datum) -> Moment {
         .unwrap_or_default()
 }
 
+fn format(arguments: &Arguments) -> Result<Datum> {
+    let value = arguments.get(0);
+    let text = match (value.as_other(), arguments.get(1).as_str()) {
+        (_, None) => value.to_text().unwrap_or_default(),
+        (Some(Value::Duration(duration)), Some(pattern)) => pattern::duration::format(duration, pattern)?,
+        (_, Some(pattern)) => pattern::format(&moment(value), pattern, Dialect::Formatter)?,
+    };
+    Ok(text.into())
+}
+
+/// Returns the text and the pattern of a constructor that has a pattern.
+fn with_pattern<'a>(arguments: &'a Arguments) -> Result<Option<(&'a str, &'a str)>> {
+    match (arguments.get(0).as_str(), arguments.get(1).as_str()) {
+        (None, Some(_)) => Err(ErrorKind::ProcedureFailed.error("only a string can be read by a pattern")),
+        (text, pattern) => Ok(text.zip(pattern)),
+    }
+}
+
+fn misfit(text: &str, pattern: &str) -> Error {
+    ErrorKind::Syntax.error(format!(
+        "InvalidTemporalPattern: {} does not fit the pattern {}, or the pattern lacks a field that the value needs",
+        quoted(text),
+        quoted(pattern)
+    ))
+}
+
 fn make(arguments: &Arguments, form: Form) -> Result<Datum> {
+    if let Some((text, pattern)) = with_pattern(arguments)? {
+        let value = pattern::parse_strictly(text, pattern)?.and_then(|moment| moment.into_value(form).ok());
+        return value.map(Datum::from).ok_or_else(|| misfit(text, pattern));
+    }
     let now = arguments.ambient.statement_began;
     let value = match arguments.get(0) {
         Datum::Null => Moment::at(now, None)?.into_value(form),
@@ -109,6 +141,10 @@ fn from_epoch(arguments: &Arguments, unit: i128) -> Result<Datum> {
 }
 
 fn duration(arguments: &Arguments) -> Result<Datum> {
+    if let Some((text, pattern)) = with_pattern(arguments)? {
+        let duration = pattern::duration::parse(text, pattern)?.ok_or_else(|| misfit(text, pattern))?;
+        return Ok(Value::Duration(duration).into());
+    }
     match arguments.get(0) {
         Datum::String(text) => temporal::parse_duration(text).map(Datum::from),
         map @ Datum::Map(_) => temporal::duration_of_fields(&fields(map)?).map(Datum::from),

@@ -25,6 +25,7 @@ use crate::datum::Map;
 use crate::datum::{Datum, ValueType};
 use crate::fragment::{Fragment, Placement};
 use crate::function::{Aggregation, Function, RecordPart};
+use crate::language::Language;
 use crate::mention::Mention;
 use crate::procedure::Procedure;
 use crate::syntax::tree::{
@@ -74,6 +75,8 @@ pub struct Plan {
     pub(crate) has_limit: bool,
     /// The database that the `USE` clauses of the statement name, unless that is `system`.
     pub(crate) database: Option<String>,
+    /// The version that the prefix `CYPHER` names.
+    pub language: Option<Language>,
     pub mentions: Vec<Mention>,
     /// It reads all of the graph on purpose, and may take as long as its snapshot lives.
     pub is_check: bool,
@@ -384,6 +387,10 @@ pub struct Batches {
     pub rows: Expr,
     /// So many batches may be committing at the same time.
     pub concurrency: Expr,
+    /// This column holds a list. Batches that have a value of it in common do not overlap.
+    pub disjoint_by: Option<Column>,
+    /// A batch fails if it has lost to other transactions for so long.
+    pub retry_seconds: Option<Expr>,
     pub on_error: OnError,
     pub status: Option<Column>,
 }
@@ -477,6 +484,8 @@ pub enum Expr {
         over: Box<Iteration>,
         /// The initial value and the step.
         values: Box<[Expr; 2]>,
+        /// If this is set, the result tells whether it holds after every step.
+        invariant: Option<Box<Expr>>,
     },
     /// Its first node, and its edges or lists of them.
     Path(Column, Vec<Column>),

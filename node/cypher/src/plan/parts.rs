@@ -69,9 +69,10 @@ macro_rules! define_parts {
                         value.$iter().for_each(|value| visit($Part::Expr(value)));
                     }
                     Expr::Quantifier(_, over) => over.$parts(visit),
-                    Expr::Reduce { total, over, values } => {
+                    Expr::Reduce { total, over, values, invariant } => {
                         visit($Part::Fills(*total));
                         over.$parts(visit);
+                        invariant.$iter().for_each(|invariant| visit($Part::Expr(invariant)));
                         values.$iter().map($Part::Expr).for_each(visit);
                     }
                     Expr::Path(start, edges) => edges.$iter().chain([start]).map($Part::Reads).for_each(visit),
@@ -267,6 +268,8 @@ macro_rules! define_parts {
                     Update::Batches(batches) => {
                         visit($Part::Expr(&$($mut)? batches.rows));
                         visit($Part::Expr(&$($mut)? batches.concurrency));
+                        batches.retry_seconds.$iter().for_each(|seconds| visit($Part::Expr(seconds)));
+                        batches.disjoint_by.$iter().for_each(|column| visit($Part::Reads(column)));
                         batches.subquery.$parts(visit);
                         batches.status.into_iter().map($Part::Fills).for_each(visit);
                     }

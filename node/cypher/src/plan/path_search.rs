@@ -1,7 +1,7 @@
 //! The physical form of quantified path patterns and of patterns with a selector.
 
 use super::{Column, End, Expr, Hop, Operator};
-use crate::syntax::tree::{Length, Selector};
+use crate::syntax::tree::{Length, PathMode, Selector};
 
 #[derive(Clone, Debug)]
 pub struct PathSearch {
@@ -12,11 +12,13 @@ pub struct PathSearch {
     pub is_reversed: bool,
     /// The edges that the same MATCH has used already.
     pub unlike: Vec<Column>,
-    pub selector: Option<Selector>,
+    pub mode: PathMode,
+    pub selector: Option<Selector<Expr>>,
     pub path: Option<(Column, Expr)>,
-    /// The selector chooses among the whole paths that meet this condition.
+    /// The selector chooses among the whole paths that meet this condition. A search without a selector drops a path
+    /// that fails it, and does not extend that path.
     pub filter: Option<Expr>,
-    /// The same pattern as one hop, if a search from both ends can answer the selector.
+    /// The same pattern as one hop, if a search from both ends can answer a selector whose count is 1.
     pub bidirectional: Option<Hop>,
 }
 

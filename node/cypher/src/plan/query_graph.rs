@@ -1,7 +1,7 @@
 //! The logical form of a pattern: nodes, links between them, and conditions. It says nothing about the order of the search.
 
 use super::{Column, Columns, Expr, StepFilter};
-use crate::syntax::tree::{Direction, Length, Selector, Shortest};
+use crate::syntax::tree::{Direction, Length, PathMode, Selector, Shortest};
 
 #[derive(Clone, Debug, Default)]
 pub struct QueryGraph {
@@ -30,6 +30,7 @@ pub struct Link {
     pub length: Option<Length>,
     pub each: Option<Box<StepFilter>>,
     pub shortest: Option<Shortest>,
+    pub mode: PathMode,
     /// If this is set, the length counts repetitions of this pattern.
     pub repeated: Option<Box<Repeated>>,
     /// The position of its `MATCH` among those that were merged. Links of different clauses may use the same edge.
@@ -55,7 +56,7 @@ pub struct NamedPath {
 /// A selector such as `SHORTEST 2`. The links of its query graph form one path from left to right.
 #[derive(Clone, Debug)]
 pub struct Selection {
-    pub selector: Selector,
+    pub selector: Selector<Expr>,
     /// The selector chooses among the paths that meet these conditions. Those of the query graph filter its choice.
     pub conditions: Vec<Expr>,
 }
@@ -76,7 +77,11 @@ impl Link {
 
     /// Returns whether a search has to keep the edges of two links apart. A shortest path may use those of any other link.
     pub fn must_avoid_edges_of(&self, other: &Link) -> bool {
-        if self.shortest.is_some() || other.shortest.is_some() || self.clause != other.clause {
+        if self.shortest.is_some()
+            || other.shortest.is_some()
+            || self.clause != other.clause
+            || self.mode == PathMode::Walk
+        {
             return false;
         }
         self.types.is_empty()

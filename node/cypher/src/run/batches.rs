@@ -3,12 +3,13 @@
 mod concurrent;
 
 use std::collections::VecDeque;
+use std::time::Duration;
 
 use kotoba_graph::id::EntityId;
 
 use self::concurrent::Concurrency;
 use super::context::{Context, lock};
-use super::evaluate::row_count;
+use super::evaluate::{evaluate, row_count};
 use super::join::{Boxed, until};
 use super::pipeline::Pipeline;
 use super::{Row, Step, bytes_of, update};
@@ -36,6 +37,36 @@ pub enum BatchOutcome {
     Failed(String),
 }
 
+/// What a batch does if its commit fails.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct OnFailure {
+    /// Otherwise, the failure is that of the statement.
+    pub continues: bool,
+    /// A conflict counts as a failure after so long. Without this, only the time limit of the statement ends the retries.
+    pub retry_for: Option<Duration>,
+}
+
+impl OnFailure {
+    pub const CONTINUE: OnFailure = OnFailure {
+        continues: true,
+        retry_for: None,
+    };
+
+    async fn of(context: &Context, batches: &Batches) -> Result<Self> {
+        let mut retry_for = None;
+        if let Some(seconds) = &batches.retry_seconds {
+            let seconds = evaluate(context, seconds, &mut Row::default()).await?.as_float();
+            let duration = seconds.and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
+            let refusal = || ErrorKind::Syntax.error("RETRY takes a number of seconds that is not negative");
+            retry_for = Some(duration.ok_or_else(refusal)?);
+        }
+        Ok(OnFailure {
+            continues: batches.on_error != OnError::Fail,
+            retry_for,
+        })
+    }
+}
+
 /// Between a statement and its caller.
 #[derive(Default)]
 pub struct Exchange {
@@ -60,6 +91,7 @@ pub struct Batcher<'a> {
     ready: VecDeque<Row>,
     charge: Charge,
     size: usize,
+    on_failure: OnFailure,
     is_broken: bool,
     concurrency: Concurrency,
 }
@@ -91,6 +123,7 @@ impl<'a> Batcher<'a> {
             ready: VecDeque::new(),
             charge: context.meter.open(),
             size,
+            on_failure: OnFailure::of(context, batches).await?,
             is_broken: false,
             concurrency: Concurrency::new(row_count(context, &batches.concurrency).await?),
         })
@@ -162,10 +195,9 @@ impl<'a> Batcher<'a> {
             self.context.work(batch.len()).await;
             None
         } else {
-            let survives_failure = self.batches.on_error != OnError::Fail;
             let (context, subquery) = (self.context, &self.batches.subquery);
             let work = || update::apply(context, subquery, &[], batch.to_vec());
-            Some(commit_batch(context, survives_failure, work).await?)
+            Some(commit_batch(context, self.on_failure, work).await?)
         };
         Ok(self.rows_after(batch, outcome))
     }
@@ -200,7 +232,7 @@ type Outcome<T = Vec<Row>> = std::result::Result<T, String>;
 /// Runs some work in a transaction of its own. It runs again if it loses to another transaction.
 pub async fn commit_batch<'a, T>(
     context: &Context,
-    survives_failure: bool,
+    on_failure: OnFailure,
     work: impl Fn() -> Boxed<'a, Result<T>>,
 ) -> Result<std::result::Result<T, String>> {
     let counters = *lock(&context.counters);
@@ -210,11 +242,11 @@ pub async fn commit_batch<'a, T>(
             failed => failed,
         };
         let outcome = match ran {
-            Ok(result) => match end_transaction(context, Ending::Commit { survives_failure }).await? {
+            Ok(result) => match end_transaction(context, Ending::Commit { on_failure }).await? {
                 BatchOutcome::Committed => return Ok(Ok(result)),
                 other => other,
             },
-            Err(error) if !survives_failure => return Err(error),
+            Err(error) if !on_failure.continues => return Err(error),
             Err(error) => {
                 end_transaction(context, Ending::Discard).await?;
                 BatchOutcome::Failed(error.to_string())
@@ -231,7 +263,7 @@ pub async fn commit_batch<'a, T>(
 
 enum Ending {
     Discard,
-    Commit { survives_failure: bool },
+    Commit { on_failure: OnFailure },
 }
 
 async fn end_transaction(context: &Context, ending: Ending) -> Result<BatchOutcome> {
@@ -239,11 +271,11 @@ async fn end_transaction(context: &Context, ending: Ending) -> Result<BatchOutco
     lock(&context.batch).wanted = Some(match ending {
         Ending::Discard => Step::Commit {
             changes: Box::default(),
-            survives_failure: false,
+            on_failure: OnFailure::default(),
         },
-        Ending::Commit { survives_failure } => Step::Commit {
+        Ending::Commit { on_failure } => Step::Commit {
             changes: Box::new(changes),
-            survives_failure,
+            on_failure,
         },
     });
     Ok(until(|| lock(&context.batch).outcome.take()).await)

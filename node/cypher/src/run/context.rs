@@ -9,9 +9,10 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use bytes::Bytes;
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key::SlotRange;
+use kotoba_graph::limits::NEEDS_UPGRADE;
 use kotoba_graph::read::{self, Answer, Pair, Read};
 use kotoba_graph::schema::Schema;
-use kotoba_graph::value::Properties;
+use kotoba_graph::value::{Properties, Value};
 
 use super::batches::Exchange;
 use super::cursor::FragmentExchange;
@@ -70,6 +71,8 @@ pub struct Context {
     pub keeps_counts: bool,
     pub keeps_summaries: bool,
     pub scans_backward: bool,
+    knows_vectors: bool,
+    pub neo4j_version: &'static str,
     /// Whether a tentative condition has failed, so that its original has to be evaluated.
     pub has_suppressed_error: AtomicBool,
     pub user: Option<User>,
@@ -149,6 +152,16 @@ impl Page {
 }
 
 impl Context {
+    /// Refuses a value that is to be stored or sent, unless all members can read it.
+    pub fn check_level_of(&self, value: &Value) -> Result<()> {
+        if self.knows_vectors || !value.has_vector_or_uuid() {
+            return Ok(());
+        }
+        Err(ErrorKind::Semantic
+            .error(NEEDS_UPGRADE)
+            .with_code("Neo.ClientError.Statement.UnsupportedOperationError"))
+    }
+
     pub fn new(plan: &Arc<Plan>, parameters: Vec<Datum>, changes: Changes, environment: Environment) -> Result<Self> {
         let meter = Meter::new(
             environment.memory_bytes,
@@ -165,6 +178,7 @@ impl Context {
                 statement_began: environment.statement_began,
                 transaction_began: environment.transaction_began,
                 seed: AtomicU64::new(environment.seed),
+                language: plan.language.unwrap_or(environment.default_language),
             },
             parameters,
             reads: Mutex::new(Reads::new(meter.limit() / CACHE_PART)),
@@ -201,6 +215,8 @@ impl Context {
             keeps_counts: environment.keeps_counts,
             keeps_summaries: environment.keeps_summaries,
             scans_backward: environment.scans_backward,
+            knows_vectors: environment.knows_vectors,
+            neo4j_version: environment.neo4j_version,
             has_suppressed_error: AtomicBool::new(false),
             user: environment.user,
             database: environment.database,

@@ -49,7 +49,7 @@ use kotoba_graph::local::LocalGraph;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::value::Value;
 
-pub use self::batches::BatchOutcome;
+pub use self::batches::{BatchOutcome, OnFailure};
 use self::batches::{begin_input, commit_batch, end_input};
 use self::context::{Context, lock};
 pub use self::deferred_reads::DeferredReads;
@@ -72,6 +72,7 @@ use crate::datum::{Datum, Map};
 use crate::description::Description;
 use crate::error::{ErrorKind, Result, quoted};
 use crate::fragment::PartialResult;
+use crate::language::Language;
 use crate::meter::{MemoryPool, Meter};
 use crate::plan::{Column, Plan};
 use crate::syntax::tree::Mode;
@@ -109,6 +110,12 @@ pub struct Environment {
     pub keeps_summaries: bool,
     /// Whether all members answer [`Read::ScanBack`].
     pub scans_backward: bool,
+    /// Whether all members can read vectors and UUIDs.
+    pub knows_vectors: bool,
+    /// A statement without the prefix `CYPHER` has this version.
+    pub default_language: Language,
+    /// The version of Neo4j that clients are told.
+    pub neo4j_version: &'static str,
     /// The name of the database.
     pub database: Arc<str>,
     /// None where the client has not logged in.
@@ -158,8 +165,7 @@ pub enum Step {
     /// Commit these changes with what was read, and read at a new snapshot from now on; then tell [`Run::committed`].
     Commit {
         changes: Box<Changes>,
-        /// Else a failure of the commit is that of the statement.
-        survives_failure: bool,
+        on_failure: OnFailure,
     },
     /// It has worked for some milliseconds: time to look at clocks and clients.
     Paused,

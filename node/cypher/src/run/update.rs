@@ -264,15 +264,16 @@ pub async fn properties_of(context: &Context, keyed: &Datum) -> Result<Propertie
     let entries = entries(context, keyed).await?;
     entries
         .iter()
-        .map(|(key, value)| Ok((key.clone(), property_value(key, value)?)))
+        .map(|(key, value)| Ok((key.clone(), property_value(context, key, value)?)))
         .collect()
 }
 
-fn property_value(key: &str, value: &Datum) -> Result<Value> {
+fn property_value(context: &Context, key: &str, value: &Datum) -> Result<Value> {
     let is_scalar = |value: &Datum| !value.kind().meets(Kinds::KEYED | Kinds::LIST | Kinds::PATH);
     let is_storable =
         value.is_null() || is_scalar(value) || value.as_list().is_some_and(|list| list.iter().all(is_scalar));
     let stored = is_storable.then(|| value.to_value()).flatten();
+    stored.iter().try_for_each(|value| context.check_level_of(value))?;
     stored.ok_or_else(|| {
         let message = format!(
             "InvalidPropertyType: property {} takes a scalar, or a list of scalars without null",
@@ -340,7 +341,7 @@ fn is_name_of_lock(key: &str) -> bool {
 /// Sets one property for a procedure.
 pub async fn set_property(context: &Context, entity: &Entity, key: &str, value: &Datum) -> Result<()> {
     let before = context.live_record(entity).await?;
-    let values = [(key.to_owned(), property_value(key, value)?)].into();
+    let values = [(key.to_owned(), property_value(context, key, value)?)].into();
     let after = changed(context, entity, &before, &Change::Entries(Vec::new()), values)?;
     write(context, entity, Some(before), after).await
 }
@@ -371,7 +372,7 @@ async fn assigned_values(context: &Context, change: &Change, row: &mut Row) -> R
                 let key = evaluate(context, key, row).await?;
                 let key = key.as_str().ok_or_else(|| key.mismatch("a key", Kinds::STRING))?;
                 let value = evaluate(context, value, row).await?;
-                properties.insert(key.to_owned(), property_value(key, &value)?);
+                properties.insert(key.to_owned(), property_value(context, key, &value)?);
             }
             Ok(properties)
         }

@@ -14,6 +14,11 @@ pub enum Kind {
     Integer,
     Float,
     String,
+    /// The `s"` that begins an interpolated string. Texts and expressions in braces follow it.
+    InterpolationStart,
+    /// The characters between the expressions of an interpolated string.
+    Text,
+    InterpolationEnd,
     Symbol,
     End,
 }
@@ -41,11 +46,18 @@ impl Token<'_> {
 /// The last token is the end.
 pub fn tokens(text: &str) -> Result<Vec<Token<'_>>> {
     let (mut tokens, mut open) = (Vec::<Token>::new(), Vec::new());
+    // Each open interpolated string has its quote, and the number of brackets that were open before it.
+    let mut interpolations = Vec::<(u8, usize)>::new();
     let mut offset = 0;
     loop {
-        offset = behind_blanks(text, offset)?;
-        let (kind, length) =
-            next(&text[offset..]).map_err(|(detail, message)| Error::syntax(offset, detail, message))?;
+        let lexed = match interpolations.last() {
+            Some(&(quote, brackets)) if brackets == open.len() => next_in_interpolation(&text[offset..], quote),
+            _ => {
+                offset = behind_blanks(text, offset)?;
+                next(&text[offset..])
+            }
+        };
+        let (kind, length) = lexed.map_err(|(detail, message)| Error::syntax(offset, detail, message))?;
         let (text, last) = (&text[offset..offset + length], tokens.len());
         if last == MAX_TOKENS {
             let message =
@@ -61,6 +73,8 @@ pub fn tokens(text: &str) -> Result<Vec<Token<'_>>> {
         match (kind, text) {
             (Kind::Symbol, "(" | "[" | "{") => open.push(last),
             (Kind::Symbol, ")" | "]" | "}") => open.pop().into_iter().for_each(|first| tokens[first].last = last),
+            (Kind::InterpolationStart, _) => interpolations.push((text.as_bytes()[1], open.len())),
+            (Kind::InterpolationEnd, _) => drop(interpolations.pop()),
             (Kind::End, _) => {
                 open.into_iter().for_each(|first| tokens[first].last = last);
                 return Ok(tokens);
@@ -115,6 +129,7 @@ fn next(rest: &str) -> Lexed {
     match first {
         '\'' | '"' => Ok((Kind::String, string_length(rest).ok_or_else(unclosed)?)),
         '`' => Ok((Kind::Escaped, escaped_length(rest).ok_or_else(unclosed)?)),
+        's' | 'S' if rest[1..].starts_with(['\'', '"']) => Ok((Kind::InterpolationStart, 2)),
         '0'..='9' => number(rest),
         '.' if characters.next().is_some_and(|c| c.is_ascii_digit()) => number(rest),
         _ if first.is_alphabetic() || first == '_' => Ok((Kind::Word, word_length(rest))),
@@ -127,6 +142,26 @@ fn next(rest: &str) -> Lexed {
             )),
         },
     }
+}
+
+fn next_in_interpolation(rest: &str, quote: u8) -> Lexed {
+    let mut length = 0;
+    while let Some(&byte) = rest.as_bytes().get(length) {
+        match byte {
+            b'\\' => length += 2,
+            _ if ![quote, b'{', b'}'].contains(&byte) => length += 1,
+            _ if length > 0 => return Ok((Kind::Text, length)),
+            b'{' => return Ok((Kind::Symbol, 1)),
+            b'}' => {
+                return Err((
+                    "UnexpectedSyntax",
+                    r"this } closes nothing: write \} for the character".to_owned(),
+                ));
+            }
+            _ => return Ok((Kind::InterpolationEnd, 1)),
+        }
+    }
+    Err(("UnexpectedSyntax", "this string is never closed".to_owned()))
 }
 
 fn symbol_length(rest: &str) -> Option<usize> {
@@ -217,13 +252,17 @@ pub fn float(token: Token) -> Result<f64> {
 
 /// The value of a string token. An unknown escape stays as it is written, which regular expressions rely on.
 pub fn string(token: Token) -> Result<String> {
-    let mut rest = &token.text[1..token.text.len() - 1];
+    let mut rest = match token.kind {
+        Kind::Text => token.text,
+        _ => &token.text[1..token.text.len() - 1],
+    };
     let mut string = String::with_capacity(rest.len());
     while let Some((before, escape)) = rest.split_once('\\') {
         string.push_str(before);
         let (character, length) = match escape.as_bytes().first() {
             Some(same @ (b'\\' | b'\'' | b'"' | b'`')) => (char::from(*same), 1),
-            Some(b'b') => ('\u{8}', 1),
+            Some(brace @ (b'{' | b'}')) if token.kind == Kind::Text => (char::from(*brace), 1),
+Some(b'b') => ('\u{8}', 1),
             Some(b'f') => ('\u{c}', 1),
             Some(b'n') => ('\n', 1),
             Some(b'r') => ('\r', 1),

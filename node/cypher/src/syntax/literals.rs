@@ -16,7 +16,8 @@ pub fn without_literals(text: &str) -> String {
             break;
         }
         // A parameter may be named by a number.
-        let is_literal = matches!(token.kind, Kind::Integer | Kind::Float | Kind::String) && previous != "$";
+        let is_literal =
+            matches!(token.kind, Kind::Integer | Kind::Float | Kind::String | Kind::Text) && previous != "$";
         if is_literal && shown.ends_with("?,") {
             shown.pop();
         } else {
@@ -48,6 +49,7 @@ mod tests {
                 "CREATE USER ann SET PASSWORD 'secret'",
                 "CREATE USER ann SET PASSWORD ?",
             ),
+            ("RETURN s'secret {n.a + 1}'", "RETURN s'?{n.a + ?}'"),
             ("RETURN 'never closed", ""),
         ] {
             assert_eq!(without_literals(text), expected);

@@ -16,6 +16,10 @@ const LEADING_TOKENS: usize = 128;
 
 /// Returns the name behind a leading `USE`. It reads only the first word of most statements.
 pub fn leading_database(text: &str) -> Option<String> {
+    // `parse` refuses such a text, so its leading space is not worth reading.
+    if text.len() > MAX_TEXT_BYTES {
+        return None;
+    }
     let first = lexer::first_tokens(text).next()?;
     if !["USE", "CYPHER", "EXPLAIN", "PROFILE"]
         .iter()
@@ -32,8 +36,7 @@ pub fn leading_database(text: &str) -> Option<String> {
     parser::Parser::new(text, tokens).leading_database()
 }
 
-/// Returns the statement, and the database that its `USE` clauses name.
-pub fn parse(text: &str) -> Result<(tree::Statement, Option<String>)> {
+pub fn parse(text: &str) -> Result<(tree::Statement, tree::Preamble)> {
     if text.len() > MAX_TEXT_BYTES {
         let message = format!("a statement can have at most {MAX_TEXT_BYTES} bytes: send data as parameters");
         return Err(Error::syntax(0, "StatementTooLong", message));

@@ -5,6 +5,7 @@ use kotoba_graph::value::Value;
 use crate::command::Command;
 pub use crate::datum::Arithmetic;
 use crate::datum::ValueType;
+use crate::language::Language;
 
 /// An offset in the text. All are equal, so that two expressions compare by what they say.
 #[derive(Clone, Copy, Debug)]
@@ -22,6 +23,12 @@ pub struct Name {
     pub at: Place,
 }
 
+/// What the prefix `CYPHER` and the `USE` clauses of a statement have named.
+pub struct Preamble {
+    pub language: Option<Language>,
+    pub database: Option<String>,
+}
+
 pub enum Statement {
     Query(Mode, Query),
     Command(Command),
@@ -37,11 +44,28 @@ pub enum Mode {
     Profile,
 }
 
-/// One list of clauses, or the union of several.
+/// Invariant: no list is empty.
 #[derive(Debug, PartialEq)]
-pub struct Query {
-    pub parts: Vec<Vec<Clause>>,
-    pub is_distinct: bool,
+pub enum Query {
+    Clauses(Vec<Clause>),
+    Union {
+        parts: Vec<Query>,
+        is_distinct: bool,
+    },
+    /// The branches of `WHEN … THEN …`. The condition of `ELSE` is the literal true.
+    Conditional(Vec<(Expr, Query)>),
+    /// The queries that `NEXT` separates.
+    Sequence(Vec<Query>),
+}
+
+impl Query {
+    pub fn place(&self) -> Place {
+        match self {
+            Query::Clauses(clauses) => clauses[0].at,
+            Query::Union { parts, .. } | Query::Sequence(parts) => parts[0].place(),
+            Query::Conditional(branches) => branches[0].0.at,
+        }
+    }
 }
 
 #[derive(Debug, PartialEq)]
@@ -59,6 +83,8 @@ pub enum ClauseKind {
         filter: Option<Expr>,
     },
     Unwind(Expr, Name),
+    Let(Vec<(Name, Expr)>),
+    Filter(Expr),
     With(Box<Projection>),
     Return(Box<Projection>),
     Finish,
@@ -100,6 +126,10 @@ pub struct Batches {
     /// The number in `IN 4 CONCURRENT TRANSACTIONS`.
     pub concurrency: Option<Expr>,
     pub rows: Option<Expr>,
+    /// The list of the expressions after `DISJOINT BY`.
+    pub disjoint_by: Option<Expr>,
+    /// The number in `ON ERROR RETRY FOR 3 SECONDS`.
+    pub retry_seconds: Option<Expr>,
     pub on_error: OnError,
     pub status: Option<Name>,
 }
@@ -149,16 +179,26 @@ pub enum Yields {
     Named(Vec<(Name, Option<Name>)>),
 }
 
-#[derive(Debug, PartialEq)]
+#[derive(Debug, Default, PartialEq)]
 pub struct Projection {
     pub is_distinct: bool,
     pub has_star: bool,
     pub items: Vec<Item>,
+    pub group_by: Option<GroupBy>,
+    /// The `ORDER BY` or the `WHERE` calls an aggregating function.
+    pub modifiers_aggregate: bool,
     /// With whether it descends.
     pub order: Vec<(Expr, bool)>,
     pub skip: Option<Expr>,
     pub limit: Option<Expr>,
     pub filter: Option<Expr>,
+}
+
+#[derive(Debug, PartialEq)]
+pub enum GroupBy {
+    /// The keys are the items that do not aggregate.
+    All,
+    Keys(Vec<Item>),
 }
 
 #[derive(Debug, PartialEq)]
@@ -210,7 +250,9 @@ pub enum Assignment {
 pub struct Pattern {
     pub name: Option<Name>,
     pub shortest: Option<Shortest>,
-    pub selector: Option<Selector>,
+    pub selector: Option<Selector<Expr>>,
+    /// This is none unless the text names a path mode or `REPEATABLE ELEMENTS`.
+    pub mode: Option<PathMode>,
     /// The condition in `((a)-->(b) WHERE …)`.
     pub filter: Option<Expr>,
     pub start: Element,
@@ -224,10 +266,23 @@ pub enum Shortest {
     All,
 }
 
+/// What a path may repeat.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum PathMode {
+    /// The path may repeat nodes and edges.
+    Walk,
+    /// The path may repeat nodes, but no edge of its MATCH.
+    #[default]
+    Trail,
+    /// The path is a trail that repeats no node.
+    Acyclic,
+}
+
 /// Keeps some shortest paths for each pair of end nodes. `ANY k` may return any paths, so it is `SHORTEST k` too.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Selector {
-    pub count: usize,
+pub struct Selector<Count = usize> {
+    /// In the tree and in a plan, this is a literal or a parameter.
+    pub count: Count,
     /// The count is that of different lengths, and all paths of these lengths are kept.
     pub of_groups: bool,
 }
@@ -367,6 +422,9 @@ pub enum ExprKind {
     Index(Expr, Expr),
     Slice(Expr, Option<Expr>, Option<Expr>),
     HasLabels(Expr, Labels),
+    HasDynamicLabels(Expr, MixedLabels),
+    /// The texts and the expressions of `s"…"`.
+    Interpolation(Vec<Expr>),
     Not(Expr),
     Negate(Expr),
     IsNull(Expr),
@@ -396,6 +454,8 @@ pub enum ExprKind {
         initial: Expr,
         over: Iteration,
         step: Expr,
+        /// The condition of `allReduce`.
+        invariant: Option<Expr>,
     },
     /// A pattern as a predicate; or `shortestPath(…)` as a value.
     Pattern(Box<Pattern>),

@@ -6,6 +6,7 @@ mod between;
 mod duration;
 mod fields;
 mod moment;
+pub mod pattern;
 mod text;
 mod truncate;
 mod zone;

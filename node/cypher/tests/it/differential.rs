@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use kotoba_conformance::naive::{Graph, INDEXES, random_pair};
+use kotoba_conformance::naive::{Graph, INDEXES, random_pair, random_pair_of_cypher_25};
 use kotoba_cypher::{Changes, Placement};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
@@ -56,8 +56,12 @@ fn compare_on_graphs(seeds: Range<u64>) {
                 memory.commit(std::mem::take(&mut changes));
             }
         }
-        for _ in 0..STATEMENTS_OF_A_GRAPH {
-            let (text, expected) = random_pair(&graph, &mut random);
+        for generate in [random_pair, random_pair_of_cypher_25]
+            .iter()
+            .cycle()
+            .take(STATEMENTS_OF_A_GRAPH)
+        {
+            let (text, expected) = generate(&graph, &mut random);
             for disabled in ["all", ""] {
                 memory.rules = kotoba_cypher::Rules::without(disabled).unwrap();
                 let outcome;

@@ -15,4 +15,5 @@ mod local;
 mod memory;
 mod paging;
 mod plans;
+mod pruning;
 mod spellings;

@@ -197,6 +197,9 @@ impl Memory {
             keeps_counts: self.keeps_counts,
             keeps_summaries: self.keeps_counts,
             scans_backward: self.scans_backward,
+            knows_vectors: true,
+            default_language: Default::default(),
+            neo4j_version: "5.26.0",
             user: None,
         };
         let mut outcome = Outcome {

@@ -12,9 +12,10 @@ use futures::future::BoxFuture;
 use kotoba_graph::change::{Batch, NetChange, ReplayError, net_changes};
 use kotoba_graph::key::index::fence;
 use kotoba_graph::key::{DatabaseId, REPLAY_POSITION};
+use kotoba_graph::limits::NEEDS_UPGRADE;
 use kotoba_graph::operation::{Indexing, Mutation, Step};
 use kotoba_graph::read::Read;
-use kotoba_graph::record::Format;
+use kotoba_graph::record::{Format, has_vector_or_uuid};
 use kotoba_graph::schema::Schema;
 use kotoba_graph::short_id::USABLE_SEQUENCES;
 use kotoba_state::ids::Timestamp;
@@ -277,7 +278,14 @@ impl Gateway {
                 Err(ReadError::TooMuch { .. }) if part.len() > 1 => {
                     parts.extend(<[_; 2]>::from(part.split_at(part.len() / 2)))
                 }
-                stored => add_writes(schema, self.schemas.record_format(), part, stored?, &mut writes)?,
+                stored => add_writes(
+                    schema,
+                    self.schemas.record_format(),
+                    self.knows_vectors(),
+                    part,
+                    stored?,
+                    &mut writes,
+                )?,
             }
         }
         let after = Applied {
@@ -305,6 +313,7 @@ impl Gateway {
 fn add_writes(
     schema: &Arc<Schema>,
     format: Format,
+    knows_vectors: bool,
     changes: &[(&[u8], NetChange)],
     records: Vec<Option<Bytes>>,
     writes: &mut Writes,
@@ -325,6 +334,9 @@ fn add_writes(
     };
     // A second applier may write the same new keys, so none of them may skip the checks of a commit as a creation does.
     for (key, write) in mutation.writes {
+        if !knows_vectors && write.value().is_some_and(|value| has_vector_or_uuid(&key, value)) {
+            return Err(Failure::new(code::LEVEL_TOO_LOW, NEEDS_UPGRADE));
+        }
         let op = write.value().cloned().map_or(Op::Delete, |mut value| {
             format.convert(&key, &mut value);
             Op::Put(value)

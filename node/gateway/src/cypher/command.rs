@@ -105,7 +105,9 @@ impl Gateway {
                 }
                 Ok(name) => (name, true),
                 Err(
-                    Refusal::Equivalent { name } | Refusal::OtherName { name, .. } | Refusal::NameTaken { name, .. },
+                    Refusal::Equivalent { name, .. }
+                    | Refusal::OtherName { name, .. }
+                    | Refusal::NameTaken { name, .. },
                 ) if if_not_exists => (name, false),
                 Err(refusal) => return Err(refusal.into()),
             };

@@ -25,7 +25,7 @@ pub use crate::failure::{Failure, code};
 pub(crate) use activity::Activities;
 pub(crate) use contention::Contention;
 use futures::future::BoxFuture;
-use kotoba_cypher::{Administration, Cell, Counters, Description, Listing, User};
+use kotoba_cypher::{Administration, Cell, Counters, Description, Language, Listing, User};
 use kotoba_graph::value::Value;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::Actions;
@@ -91,12 +91,15 @@ pub struct Options {
     /// Of the whole transaction. A statement has the time of a request at most.
     pub timeout: Option<Duration>,
     pub wants_notifications: bool,
+    /// The client is a program that cannot read the version numbers that follow Neo4j 5.
+    pub needs_neo4j_5: bool,
 }
 
 impl Default for Options {
     fn default() -> Self {
         Options {
             is_read_only: false,
+            needs_neo4j_5: false,
             reading: Reading {
                 level: Level::Strong,
                 bookmark: Timestamp(0),
@@ -121,6 +124,7 @@ pub struct Page {
 
 #[derive(Clone, Debug)]
 pub struct Summary {
+    pub language: Language,
     pub counters: Counters,
     /// Of EXPLAIN and PROFILE.
     pub description: Option<Description>,

@@ -1,4 +1,5 @@
-//! Tells clients of labels, types and property keys that the graph does not have, and of cartesian products.
+//! Tells clients of labels, types and property keys that the graph does not have, of cartesian products, and of schema
+//! commands without an effect.
 //!
 //! A member remembers the names that it has seen. If a statement that only reads mentions another name, the member
 //! lists the names of the graph again. It warns only after such a fresh listing, and spends little time on listings. So
@@ -11,7 +12,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::future::join_all;
-use kotoba_cypher::{Cell, Effect, Mention, Mentioned, Plan, Position};
+use kotoba_cypher::{Cell, Command, Counters, Effect, Mention, Mentioned, Plan, Position};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::value::Value;
 use tokio::time::{Instant, timeout};
@@ -39,7 +40,35 @@ pub struct Notification {
     pub description: String,
     pub severity: &'static str,
     pub category: &'static str,
-    pub position: Position,
+    pub position: Option<Position>,
+}
+
+impl Notification {
+    /// Returns a notification if `IF EXISTS` or `IF NOT EXISTS` has kept a command from changing anything.
+    pub(super) fn of_command(command: &Command, counters: Counters) -> Option<Self> {
+        let (code, gql_status, reason) = match command {
+            Command::Create { .. } | Command::CreateLookupIndex { .. } => (
+                "Neo.ClientNotification.Schema.IndexOrConstraintAlreadyExists",
+                "00NA0",
+                "already exists",
+            ),
+            Command::Drop { .. } => (
+                "Neo.ClientNotification.Schema.IndexOrConstraintDoesNotExist",
+                "00NA1",
+                "does not exist",
+            ),
+            Command::Administration(_) | Command::Await { .. } | Command::Repair { .. } => return None,
+        };
+        counters.named().next().is_none().then(|| Notification {
+            code,
+            gql_status,
+            title: "The command has no effect.",
+            description: format!("The command has no effect, because the index or constraint {reason}."),
+            severity: "INFORMATION",
+            category: "SCHEMA",
+            position: None,
+        })
+    }
 }
 
 #[derive(Default)]
@@ -212,7 +241,7 @@ fn notification(mention: &Mention) -> Notification {
         description,
         severity,
         category,
-        position: mention.position,
+        position: Some(mention.position),
     }
 }
 

@@ -25,7 +25,7 @@ use super::contention::Fingerprint;
 use super::execution::{Attempt, Lost, Prepared, Progress};
 use super::memory::NO_CLIENT;
 use super::statements::{Compiled, Planned};
-use super::{Failure, Options, Page, Rights, Statement, Summary, code};
+use super::{Failure, Notification, Options, Page, Rights, Statement, Summary, code};
 use crate::Gateway;
 use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES};
 
@@ -136,7 +136,9 @@ impl Session {
     }
 
     /// Sets what `SHOW TRANSACTIONS` shows as the metadata of the next transaction.
-    pub fn set_metadata(&mut self, metadata: Properties) {
+    pub fn set_metadata(&mut self, mut metadata: Properties) {
+        // Other members read this when they list transactions.
+        metadata.retain(|_, value| !value.has_vector_or_uuid() || self.gateway.knows_vectors());
         self.metadata = metadata;
     }
 
@@ -449,13 +451,19 @@ impl Session {
             false => None,
         };
         let plan = self.last()?.statement.plan.clone();
+        let language = plan.language.unwrap_or(self.gateway.query_limits.default_language);
         let notifications = if wants_notifications && !plan.mentions.is_empty() {
             self.gateway.notifications(self.client, &plan, has_written).await
         } else {
-            Vec::new()
+            Vec::from_iter(
+                plan.command
+                    .as_ref()
+                    .and_then(|command| Notification::of_command(command, counters)),
+            )
         };
         let held = self.last()?;
         held.summary = Some(Summary {
+            language,
             notifications,
             counters,
             description,

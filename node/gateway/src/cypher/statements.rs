@@ -10,7 +10,7 @@ use kotoba_cypher::{
     without_literals,
 };
 use kotoba_graph::key::DatabaseId;
-use kotoba_state::meta::LEVEL_OF_INDEXES;
+use kotoba_state::meta::{LEVEL_OF_INDEXES, LEVEL_OF_VECTORS};
 
 use super::Failure;
 use super::memory::NO_CLIENT;
@@ -98,6 +98,11 @@ impl Gateway {
         self.schemas.level() >= LEVEL_OF_INDEXES
     }
 
+    /// Returns whether all members can read vectors and UUIDs.
+    pub fn knows_vectors(&self) -> bool {
+        self.schemas.level() >= LEVEL_OF_VECTORS
+    }
+
     pub(super) async fn plan(&self, client: ClientId, text: &str) -> Result<Planned, Failure> {
         let planned = self.cached_or_compiled(client, text).await?;
         if !planned.compiled.plan.uses_statistics || !self.keeps_counts() {
@@ -166,7 +171,9 @@ impl Gateway {
                     statistics.clone(),
                 );
             }
-            (cache.plans.get(text).cloned(), procedures.clone())
+            // A long text is never cached, and hashing it would make all other statements wait for the lock.
+            let cached = (text.len() <= SHORT_TEXT_BYTES).then(|| cache.plans.get(text).cloned());
+            (cached.flatten(), procedures.clone())
         };
         if let Some(compiled) = cached
             && compiled

@@ -35,7 +35,7 @@ impl Gateway {
         ask: QueryRequest,
         parts: &Parts<impl Part>,
     ) -> Result<(), QueryError> {
-        let mut running = self.running(Class::Short, client, parts)?;
+        let mut running = self.running(Class::Short, client, ask.wants_tags, parts)?;
         // A long list of values takes milliseconds to turn into ranges.
         if !ask.is_search() || (ask.listed_values() <= SHORT_VALUES && ask.lookup(&running.schema).is_some()) {
             if !ask.is_of_one_node() {
@@ -63,7 +63,9 @@ impl Gateway {
         let grant = self.admission.long_queries.take_with_thread(client, bytes).await?;
         on_own_thread(async move {
             let _grant = grant;
-            self.running(Class::Long, client, &parts)?.run(&ask).await
+            self.running(Class::Long, client, ask.wants_tags, &parts)?
+                .run(&ask)
+                .await
         })
         .await
     }
@@ -72,6 +74,7 @@ impl Gateway {
         &'a self,
         class: Class,
         client: ClientId,
+        wants_tags: bool,
         parts: &'a Parts<P>,
     ) -> Result<RunningQuery<'a, P>, QueryError> {
         Ok(RunningQuery {
@@ -83,6 +86,7 @@ impl Gateway {
             class,
             client,
             short_grant: None,
+            wants_tags,
             parts,
         })
     }

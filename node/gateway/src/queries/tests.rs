@@ -114,6 +114,7 @@ fn all_nodes(limit: Option<u64>) -> QueryRequest {
             max_staleness: None,
         },
         count_only: false,
+        wants_tags: false,
     }
 }
 
@@ -156,7 +157,7 @@ fn start_with(
 }
 
 impl Part for RowBatch {
-    fn encode(batch: RowBatch) -> Result<Self, QueryError> {
+    fn encode(batch: RowBatch, _: bool) -> Result<Self, QueryError> {
         Ok(batch)
     }
 }
@@ -178,6 +179,7 @@ async fn answer_as_long(
         class: Class::Long,
         client: ClientId::default(),
         short_grant: None,
+        wants_tags: false,
         parts: &parts,
     };
     answer(within, &parts, running.run(&ask)).await;

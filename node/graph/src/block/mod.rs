@@ -1,7 +1,7 @@
 //! The canonical block of a version: strict dag-cbor, written by hand so that no library update can change it.
 //!
 //! Map keys sort by length, then by bytes; integers take their shortest form; floats are always 64 bit.
-//! dag-cbor has no NaN, no infinities and no tag but links, so those values, temporal values and points become a
+//! dag-cbor has no NaN, no infinities and no tag but links, so those values, temporal values, points, vectors and UUIDs become a
 //! map with the single key `$` and a list: `{"$": ["date", 19000]}`. A map of the user that has a single key
 //! which consists of `$` only gets one more `$`; so no map of a user can look like a special value, and
 //! different values have different bytes.
@@ -194,6 +194,15 @@ impl Block {
                 ],
             ),
             ValueRef::Point(point) => self.point(point),
+            ValueRef::Vector(vector) => {
+                self.special_head("vector", 2);
+                self.text(vector.coordinate_type.name());
+                self.bytes(vector.bytes);
+            }
+            ValueRef::Uuid(uuid) => {
+                self.special_head("uuid", 1);
+                self.bytes(&uuid.0);
+            }
         }
     }
 

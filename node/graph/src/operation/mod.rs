@@ -95,3 +95,17 @@ impl Operation {
         }
     }
 }
+
+impl Operation {
+    pub fn has_vector_or_uuid(&self) -> bool {
+        match self {
+            Operation::CreateNode { properties, .. }
+            | Operation::CreateEdge { properties, .. }
+            | Operation::UpdateNode { set: properties, .. }
+            | Operation::UpdateEdge { set: properties, .. } => {
+                properties.values().any(|value| value.has_vector_or_uuid())
+            }
+            Operation::DeleteNode { .. } | Operation::DeleteEdge { .. } => false,
+        }
+    }
+}

@@ -19,8 +19,8 @@ const MAX_LABELS: usize = 16;
 /// Why the schema stays as it is.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Refusal {
-    #[error("an equivalent index or constraint already exists: {name:?}; add IF NOT EXISTS to ignore this")]
-    Equivalent { name: String },
+    #[error("an equivalent {} already exists: {name:?}; add IF NOT EXISTS to ignore this", if *is_constraint { "constraint" } else { "index" })]
+    Equivalent { name: String, is_constraint: bool },
     #[error("the same index or constraint already exists under the name {name:?}; add IF NOT EXISTS to ignore this")]
     OtherName { name: String, is_constraint: bool },
     #[error("another index or constraint is called {name:?} already")]
@@ -65,7 +65,7 @@ impl Schema {
                 rule.definition.kind.is_constraint(),
             );
             return Err(match (is_same_name, rule.definition.as_declared() == declared) {
-                (true, true) => Refusal::Equivalent { name },
+                (true, true) => Refusal::Equivalent { name, is_constraint },
                 (true, false) => Refusal::NameTaken { name, is_constraint },
                 (false, _) => Refusal::OtherName { name, is_constraint },
             });

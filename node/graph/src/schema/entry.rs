@@ -288,6 +288,7 @@ impl Rule {
             .zip(&entry.values)
             .map(|(name, value)| match value {
                 Value::String(text) => format!("`{name}` = {:?}", shortened(text)),
+                Value::Uuid(uuid) => format!("`{name}` = {uuid}"),
                 Value::Integer(integer) => format!("`{name}` = {integer}"),
                 _ => format!("`{name}` of the same value"),
             });

@@ -296,7 +296,10 @@ mod tests {
             let (version, name) = (schema.version, name.clone());
             assert_eq!(
                 schema.create(None, &text.with_substrings()),
-                Err(Refusal::Equivalent { name })
+                Err(Refusal::Equivalent {
+                    name,
+                    is_constraint: false
+                })
             );
             schema.drop_all_but(&source);
             schema.create_missing(&source).unwrap();

@@ -42,7 +42,13 @@ pub fn scalar_type_of(value: &Value) -> Option<usize> {
         Value::DateTime(_) => 8,
         Value::Duration(_) => 9,
         Value::Point(_) => 10,
-        Value::Null | Value::Bytes(_) | Value::Link(_) | Value::List(_) | Value::Map(_) => return None,
+        Value::Null
+        | Value::Bytes(_)
+        | Value::Link(_)
+        | Value::List(_)
+        | Value::Map(_)
+        | Value::Vector(_)
+        | Value::Uuid(_) => return None,
     })
 }
 

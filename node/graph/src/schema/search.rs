@@ -176,6 +176,7 @@ fn numbers_of(value: &ValueRef) -> Option<Vec<f32>> {
         _ => None,
     };
     match value {
+        ValueRef::Vector(vector) => Some(vector.floats().map(|float| float as f32).collect()),
         ValueRef::Floats(floats) => Some(floats.iter().map(|float| float as f32).collect()),
         ValueRef::List(list) => list.iter().map(number).collect(),
         _ => None,

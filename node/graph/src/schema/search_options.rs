@@ -9,6 +9,7 @@ use crate::value::{Properties, Value};
 
 const DIMENSIONS: &str = "vector.dimensions";
 const SIMILARITY: &str = "vector.similarity_function";
+const QUANTIZATION: &str = "vector.quantization.enabled";
 const ANALYZER: &str = "fulltext.analyzer";
 
 impl Analyzer {
@@ -74,7 +75,7 @@ impl Search {
         let unused_options = [
             ("vector.hnsw.ef_construction", UnusedOption::Integer(100)),
             ("vector.hnsw.m", UnusedOption::Integer(16)),
-            ("vector.quantization.enabled", UnusedOption::Boolean(true)),
+            (QUANTIZATION, UnusedOption::Boolean(true)),
         ];
         Self::new(method, &unused_options)
     }
@@ -114,6 +115,17 @@ impl Search {
             (Method::Vector { similarity, .. }, SIMILARITY) => {
                 let named = text.and_then(Similarity::named);
                 *similarity = named.ok_or_else(|| must_be("'cosine' or 'euclidean'"))?;
+            }
+            // These two tune Neo4j's kind of index. They are checked, and have no effect here.
+            (Method::Vector { .. }, "vector.quantization.type") => match text.map(str::to_lowercase).as_deref() {
+                Some("none") => self.configure(QUANTIZATION, &false.into())?,
+                Some("scalar" | "binary") => self.configure(QUANTIZATION, &true.into())?,
+                _ => return Err(must_be("'none', 'scalar' or 'binary'")),
+            },
+            (Method::Vector { .. }, "vector.default_search_expansion_factor") => {
+                if !matches!(value, Value::Integer(1..=10_000) | Value::Float(1.0..=10_000.0)) {
+                    return Err(must_be("a number from 1 to 10,000"));
+                }
             }
             (Method::Text(analyzer), ANALYZER) => {
                 *analyzer = Analyzer::named(text.ok_or_else(|| must_be("a string"))?)?

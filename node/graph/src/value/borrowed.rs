@@ -2,10 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Date, DateTime, Duration, LocalDateTime, LocalTime, PackedFloats, Point, Properties, Time, Value};
+use super::{
+    Date, DateTime, Duration, LocalDateTime, LocalTime, PackedFloats, Point, Properties, Time, Uuid, Value, Vector,
+};
 use crate::cid::VersionCid;
 
-/// A [`Value`] that was not copied. Its variants are in the same order, which is part of the stored form.
+/// A [`Value`] that was not copied. Records store this type, so the order of its variants never changes.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum ValueRef<'a> {
     Null,
@@ -26,6 +28,8 @@ pub enum ValueRef<'a> {
     Point(Point),
     /// Only a property of a record of format 2 has this form.
     Floats(#[serde(borrow)] PackedFloats<'a>),
+    Vector(#[serde(borrow)] Vector<&'a [u8]>),
+    Uuid(Uuid),
 }
 
 /// Properties, or the entries of a map, in the order of their keys.
@@ -80,6 +84,11 @@ impl<'a> From<&'a Value> for ValueRef<'a> {
             Value::DateTime(time) => ValueRef::DateTime(time.clone()),
             Value::Duration(duration) => ValueRef::Duration(*duration),
             Value::Point(point) => ValueRef::Point(*point),
+            Value::Vector(vector) => ValueRef::Vector(Vector {
+                coordinate_type: vector.coordinate_type,
+                bytes: &vector.bytes,
+            }),
+            Value::Uuid(uuid) => ValueRef::Uuid(*uuid),
         }
     }
 }
@@ -103,6 +112,11 @@ impl From<&ValueRef<'_>> for Value {
             ValueRef::DateTime(time) => Value::DateTime(time.clone()),
             ValueRef::Duration(duration) => Value::Duration(*duration),
             ValueRef::Point(point) => Value::Point(*point),
+            ValueRef::Vector(vector) => Value::Vector(Vector {
+                coordinate_type: vector.coordinate_type,
+                bytes: vector.bytes.to_vec(),
+            }),
+            ValueRef::Uuid(uuid) => Value::Uuid(*uuid),
             ValueRef::Floats(floats) => Value::List(floats.iter().map(Value::Float).collect()),
         }
     }

@@ -1,4 +1,4 @@
-//! Property values: openCypher's, plus bytes and links.
+//! Property values: openCypher's, plus bytes, links, vectors and UUIDs.
 //!
 //! Limits are checked by [`crate::limits`], the hashed form is made by [`crate::block`], the stored one by
 //! [`crate::record`]. The order of the variants is part of the stored form: new ones go to the end.
@@ -10,6 +10,8 @@ mod order;
 mod ordered_bytes;
 mod packed;
 mod temporal;
+mod uuid;
+mod vector;
 pub mod zone;
 
 use std::collections::BTreeMap;
@@ -22,6 +24,8 @@ pub use temporal::{
     NANOSECONDS_PER_SECOND, Point, Time,
 };
 
+pub use self::uuid::Uuid;
+pub use self::vector::{CoordinateType, InvalidVector, MAX_VECTOR_DIMENSIONS, Vector};
 use crate::cid::VersionCid;
 
 /// The properties of a node or an edge. A stored one is never null.
@@ -46,9 +50,21 @@ pub enum Value {
     DateTime(DateTime),
     Duration(Duration),
     Point(Point),
+    /// This and the next variant need format level 3.
+    Vector(Vector),
+    Uuid(Uuid),
 }
 
 impl Value {
+    /// Returns whether this is or contains a value that members below format level 3 cannot read.
+    pub fn has_vector_or_uuid(&self) -> bool {
+        match self {
+            Value::List(values) => values.iter().any(Value::has_vector_or_uuid),
+            Value::Map(entries) => entries.values().any(Value::has_vector_or_uuid),
+            other => matches!(other, Value::Vector(_) | Value::Uuid(_)),
+        }
+    }
+
     /// Whether openCypher's `=` is true: 1 = 1.0; NaN and null equal nothing, not even themselves, at any depth.
     pub fn equals(&self, other: &Value) -> bool {
         match self {
@@ -71,6 +87,8 @@ impl Value {
             | Value::LocalDateTime(_)
             | Value::DateTime(_)
             | Value::Duration(_)
+            | Value::Vector(_)
+            | Value::Uuid(_)
             | Value::Point(_) => self == other,
         }
     }

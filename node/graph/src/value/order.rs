@@ -1,8 +1,8 @@
 //! openCypher's orderability: one total order over all values, for sorting.
 //!
-//! Ascending: map, list, point, zoned date-time, local date-time, date, zoned time, local time, duration, text, bytes, link,
-//! boolean, number (NaN above all others), null. Bytes and links are ours; the rest is openCypher's, with points where
-//! Neo4j puts them. Values that `=` calls equal across types (1 and 1.0) are equal here too.
+//! Ascending: map, list, vector, point, zoned date-time, local date-time, date, zoned time, local time, duration, text, bytes,
+//! link, boolean, UUID, number (NaN above all others), null. Bytes and links are ours; the rest is in Neo4j's order.
+//! Values that `=` calls equal across types (1 and 1.0) are equal here too.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -23,6 +23,10 @@ impl Value {
             (Value::Duration(mine), Value::Duration(theirs)) => length_of(mine).cmp(&length_of(theirs)),
             (Value::Link(mine), Value::Link(theirs)) => mine.to_bytes().cmp(&theirs.to_bytes()),
             (Value::Float(mine), Value::Float(theirs)) => order_floats(*mine, *theirs),
+            (Value::Vector(mine), Value::Vector(theirs)) => mine.ordered(theirs),
+            (Value::Uuid(mine), Value::Uuid(theirs)) => mine.cmp(theirs),
+            (Value::List(_), Value::Vector(_)) | (Value::Boolean(_), Value::Uuid(_)) => Ordering::Less,
+            (Value::Vector(_), Value::List(_)) | (Value::Uuid(_), Value::Boolean(_)) => Ordering::Greater,
             // Where the types are the same only NaN is left, which is the largest number.
             _ => match rank(self).cmp(&rank(other)) {
                 Ordering::Equal => self.compared(other).unwrap_or_else(|| is_nan(self).cmp(&is_nan(other))),
@@ -32,10 +36,11 @@ impl Value {
     }
 }
 
+/// Index keys hold these numbers, which have no gaps. Vectors and UUIDs therefore share those of the types before them.
 pub(super) fn rank(value: &Value) -> u8 {
     match value {
         Value::Map(_) => 0,
-        Value::List(_) => 1,
+        Value::List(_) | Value::Vector(_) => 1,
         Value::Point(_) => 2,
         Value::DateTime(_) => 3,
         Value::LocalDateTime(_) => 4,
@@ -46,7 +51,7 @@ pub(super) fn rank(value: &Value) -> u8 {
         Value::String(_) => 9,
         Value::Bytes(_) => 10,
         Value::Link(_) => 11,
-        Value::Boolean(_) => 12,
+        Value::Boolean(_) | Value::Uuid(_) => 12,
         Value::Integer(_) | Value::Float(_) => 13,
         Value::Null => 14,
     }
@@ -153,6 +158,8 @@ pub(super) fn temporal_key(value: &Value) -> Option<TemporalKey<'_>> {
         | Value::List(_)
         | Value::Map(_)
         | Value::Duration(_)
+        | Value::Vector(_)
+        | Value::Uuid(_)
         | Value::Point(_) => return None,
     };
     Some(TemporalKey {
@@ -169,7 +176,7 @@ mod tests {
 
     use super::*;
     use crate::cid::VersionCid;
-    use crate::value::{Date, DateTime, LocalDateTime, LocalTime, Time};
+    use crate::value::{CoordinateType, Date, DateTime, LocalDateTime, LocalTime, Time, Uuid, Vector};
 
     fn ascending() -> Vec<Value> {
         let point = |x: f64| {
@@ -198,6 +205,8 @@ mod tests {
             Value::List(vec![Value::from(1)]),
             Value::List(vec![Value::from(1), Value::from("a")]),
             Value::List(vec![Value::from(2)]),
+            Value::Vector(Vector::of_texts(CoordinateType::Integer8, ["1"]).unwrap()),
+            Value::Vector(Vector::of_texts(CoordinateType::Float32, ["-1"]).unwrap()),
             point(-1.0),
             point(3.5),
             zoned(-5),
@@ -227,6 +236,8 @@ mod tests {
             Value::Link(VersionCid::of_block(b"x")),
             Value::from(false),
             Value::from(true),
+            Value::Uuid(Uuid([0; 16])),
+            Value::Uuid(Uuid([255; 16])),
             Value::from(f64::NEG_INFINITY),
             Value::from(-2),
             Value::from(-1.5),
@@ -265,12 +276,21 @@ mod tests {
         for (value, expected) in [
             (Value::from(1), "0ebff00000000000000000"),
             (Value::from(-0.0), "0e80000000000000000000"),
+            (
+                Value::Vector(Vector::of_texts(CoordinateType::Integer8, ["1"]).unwrap()),
+                "02fe00000181",
+            ),
+            (Value::Uuid(Uuid([7; 16])), "0dfe07070707070707070707070707070707"),
             (Value::from(i64::MAX), "0ec3dfffffffffffff03ff"),
             (Value::List(vec!["a\0".into(), true.into()]), "020a6100ff00010d0100"),
         ] {
             assert_eq!(crate::key::printable(&bytes(&value)), expected);
         }
-        let all = blake3::hash(&ascending().iter().flat_map(bytes).collect::<Vec<_>>());
+        let (added, released): (Vec<_>, Vec<_>) = ascending()
+            .into_iter()
+            .partition(|value| matches!(value, Value::Vector(_) | Value::Uuid(_)));
+        assert!(bytes(&Value::List(vec![Value::Null])) < bytes(&added[0]));
+        let all = blake3::hash(&released.iter().flat_map(bytes).collect::<Vec<_>>());
         assert_eq!(&all.to_hex()[..16], "771e30caa6bdcdb2");
     }
 

@@ -7,9 +7,11 @@ use super::{Point, Value};
 /// Below the first byte of every value.
 const END_OF_LIST: u8 = 0;
 const END_OF_TEXT: [u8; 2] = [0, 1];
+/// This is above the second byte of every list and of every boolean.
+const LATER_TYPE: u8 = 0xfe;
 
 impl Value {
-    /// The first byte says the type; all numbers are of one.
+    /// The first byte says the type; all numbers are of one. A vector begins like a list, and a UUID like a boolean.
     pub fn put_ordered(&self, bytes: &mut Vec<u8>) {
         bytes.push(rank(self) + 1);
         match self {
@@ -23,6 +25,8 @@ impl Value {
             Value::String(text) => put_text(bytes, text.as_bytes()),
             Value::Bytes(raw) => put_text(bytes, raw),
             Value::Link(cid) => put_text(bytes, &cid.to_bytes()),
+            Value::Vector(vector) => bytes.extend([LATER_TYPE].into_iter().chain(vector.ordered_bytes())),
+            Value::Uuid(uuid) => bytes.extend([LATER_TYPE].into_iter().chain(uuid.0)),
             Value::List(values) => {
                 values.iter().for_each(|value| value.put_ordered(bytes));
                 bytes.push(END_OF_LIST);

@@ -52,6 +52,7 @@ impl Cell {
                 Some(integers) => Ok(Cell::Integers(integers)),
                 None => elements.iter().map(as_float).collect::<Result<_>>().map(Cell::Floats),
             },
+            Value::Vector(vector) => Cell::of(&vector.to_list()),
             other => Err(unsupported(type_name(other).to_owned())),
         }
     }

@@ -105,6 +105,7 @@ fn bytes_of(value: &Value) -> usize {
     let content = match value {
         Value::String(text) => text.len(),
         Value::Bytes(bytes) => bytes.len(),
+        Value::Vector(vector) => vector.bytes.len(),
         Value::List(elements) => elements.iter().map(bytes_of).sum(),
         Value::Map(entries) => entries.iter().map(|(key, value)| key.len() + 2 * bytes_of(value)).sum(),
         _ => 0,

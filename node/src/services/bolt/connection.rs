@@ -81,6 +81,7 @@ struct Peer {
     filter: Filter,
     /// What the driver's address says about its transactions in READ mode.
     consistency: Choice,
+    needs_neo4j_5: bool,
     /// For the parameters of statements that are open.
     grants: Vec<Grant>,
     out: Outbox,
@@ -119,6 +120,7 @@ pub async fn serve(
         handle,
         login: Login::None,
         impersonated: None,
+        needs_neo4j_5: false,
         requests: bolt.metrics.requests.clone(),
         client,
         port,
@@ -162,10 +164,19 @@ async fn handshake(stream: &mut Box<dyn Transport>) -> io::Result<Version> {
         return Err(io::Error::other("the client does not use the Bolt protocol"));
     }
     stream.read_exact(proposals).await?;
+    if let Some(manifest) = Version::manifest_for(proposals) {
+        stream.write_all(&manifest).await?;
+        stream.flush().await?;
+        // The last byte would choose capabilities, but none was offered.
+        let mut choice = [0; 5];
+        stream.read_exact(&mut choice).await?;
+        let version = Version::negotiate(&choice).filter(|_| choice[4] == 0);
+        return version.ok_or_else(|| io::Error::other("the client has chosen nothing that was offered"));
+    }
     let version = Version::negotiate(proposals);
     stream.write_all(&version.map_or([0; 4], Version::to_bytes)).await?;
     stream.flush().await?;
-    version.ok_or_else(|| io::Error::other("the client speaks no version of Bolt from 4.1 to 5.8"))
+    version.ok_or_else(|| io::Error::other("the client speaks no version of Bolt from 4.1 to 6.1"))
 }
 
 impl Peer {
@@ -344,6 +355,7 @@ impl Peer {
 
     async fn hello(&mut self, extra: &Metadata) -> Result<Metadata, Failure> {
         self.default_filter = self.default_filter.overridden_by(extra);
+        self.needs_neo4j_5 = metadata::text(extra, "user_agent").is_some_and(kotoba_gateway::needs_neo4j_5);
         if let Some(Value::Map(context)) = extra.get("routing") {
             self.consistency = Choice::of_address(context)?;
         }
@@ -360,7 +372,7 @@ impl Peer {
             hints.insert("ssr.enabled".to_owned(), true.into());
         }
         let mut answer = metadata::of([
-            ("server", metadata::SERVER.into()),
+            ("server", metadata::server_agent(&self.process)),
             ("connection_id", Value::String(id)),
             ("hints", Value::Map(hints)),
         ]);
@@ -386,6 +398,7 @@ impl Peer {
         }
         options.reading = Choice::of_transaction(extra)?.apply_to(options.reading);
         options.wants_notifications = self.filter.allows_any();
+        options.needs_neo4j_5 = self.needs_neo4j_5;
         if let Some(moment) = metadata::as_of(extra)? {
             options.reading.as_of = Some(Box::pin(self.session()?.snapshot_as_of(moment)).await?);
             options.is_read_only = true;

@@ -11,12 +11,26 @@ use kotoba_state::ids::Timestamp;
 
 use super::notifications;
 use crate::access::Login;
+use crate::member::Process;
 
-/// Older drivers want the beginning, and JavaScript's has a pattern for the rest.
-pub const SERVER: &str = concat!("Neo4j/5.26.0+kotoba-", env!("CARGO_PKG_VERSION"));
-pub const NEO4J_VERSION: &str = "5.26.0";
 const AS_OF: &str = "kotoba.asOf";
 const BOOKMARK_PREFIX: &str = "kotoba:";
+
+pub fn neo4j_version(process: &Process) -> &'static str {
+    let founding_level = process
+        .running()
+        .map_or(0, |running| running.catalogue.get().founding_level);
+    process.config.queries.neo4j_version.reported(founding_level)
+}
+
+/// Older drivers want the beginning, and JavaScript's has a pattern for the rest.
+pub fn server_agent(process: &Process) -> Value {
+    Value::String(format!(
+        "Neo4j/{}+kotoba-{}",
+        neo4j_version(process),
+        env!("CARGO_PKG_VERSION")
+    ))
+}
 
 pub fn of<const N: usize>(entries: [(&str, Value); N]) -> Metadata {
     entries
@@ -149,7 +163,7 @@ pub fn summary(summary: Summary, version: Version, database: &str, took: Duratio
             arguments.insert("string-representation".to_owned(), Value::String(description.table()));
             // Neo4j Browser and cypher-shell print these under the plan.
             arguments.extend(of([
-                ("version", "5".into()),
+                ("version", Value::String(summary.language.number().to_string())),
                 ("planner", "COST".into()),
                 ("runtime", "KOTOBADB".into()),
             ]));

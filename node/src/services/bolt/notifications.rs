@@ -12,6 +12,7 @@ pub struct Filter {
     least: Severity,
     hides_unrecognized: bool,
     hides_performance: bool,
+    hides_schema: bool,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -37,54 +38,54 @@ impl Filter {
             if extra.contains_key(key) {
                 self.hides_unrecognized = list(extra, key).contains(&"UNRECOGNIZED".into());
                 self.hides_performance = list(extra, key).contains(&"PERFORMANCE".into());
+                self.hides_schema = list(extra, key).contains(&"SCHEMA".into());
             }
         }
         self
     }
 
+    /// Returns whether the client wants any notification about the names and patterns of a statement.
     pub fn allows_any(self) -> bool {
-        self.allows_warnings() || self.allows_information()
+        self.allows_category("UNRECOGNIZED") || self.allows_category("PERFORMANCE")
     }
 
     pub fn allows(self, notification: &Notification) -> bool {
-        match notification.severity {
-            "WARNING" => self.allows_warnings(),
-            _ => self.allows_information(),
+        self.allows_category(notification.category)
+    }
+
+    /// Only unrecognized names cause warnings.
+    fn allows_category(self, category: &str) -> bool {
+        match category {
+            "UNRECOGNIZED" => self.least != Severity::Off && !self.hides_unrecognized,
+            "SCHEMA" => self.least == Severity::Information && !self.hides_schema,
+            _ => self.least == Severity::Information && !self.hides_performance,
         }
-    }
-
-    /// All warnings are about unrecognized names, and all information is about performance.
-    fn allows_warnings(self) -> bool {
-        self.least != Severity::Off && !self.hides_unrecognized
-    }
-
-    fn allows_information(self) -> bool {
-        self.least == Severity::Information && !self.hides_performance
     }
 }
 
 /// This is the form before Bolt 5.6.
 pub fn as_map(notification: &Notification) -> Metadata {
-    of([
+    let mut entries = of([
         ("code", notification.code.into()),
         ("title", notification.title.into()),
         ("description", notification.description.as_str().into()),
         ("severity", notification.severity.into()),
         ("category", notification.category.into()),
-        ("position", position(notification)),
-    ])
+    ]);
+    entries.extend(position("position", notification));
+    entries
 }
 
 pub fn as_status(notification: &Notification) -> Metadata {
-    let diagnostics = of([
+    let mut diagnostics = of([
         ("_severity", notification.severity.into()),
         ("_classification", notification.category.into()),
-        ("_position", position(notification)),
     ]);
-    let class = if notification.severity == "WARNING" {
-        "warn"
-    } else {
-        "info"
+    diagnostics.extend(position("_position", notification));
+    let class = match &notification.gql_status[..2] {
+        "00" => "note",
+        "01" => "warn",
+        _ => "info",
     };
     of([
         ("gql_status", notification.gql_status.into()),
@@ -99,11 +100,13 @@ pub fn as_status(notification: &Notification) -> Metadata {
     ])
 }
 
-fn position(Notification { position, .. }: &Notification) -> Value {
+fn position(key: &str, notification: &Notification) -> Option<(String, Value)> {
+    let position = notification.position?;
     let numbers = [
         ("offset", position.offset),
         ("line", position.line),
         ("column", position.column),
     ];
-    Value::Map(of(numbers.map(|(key, number)| (key, Value::Integer(number as i64)))))
+    let entries = of(numbers.map(|(key, number)| (key, Value::Integer(number as i64))));
+    Some((key.to_owned(), Value::Map(entries)))
 }

@@ -8,6 +8,7 @@ use kotoba_gateway::admission::Grant;
 use kotoba_gateway::{Part, QueryError, RowBatch};
 use kotoba_graph::query::{Error as GraphError, row_bytes};
 use kotoba_proto::encoded::ExecuteQueryResponse;
+use kotoba_wire::Encoding;
 
 /// Bytes after which a message takes no further row. Lists of small values are several times as long in protobuf as in memory.
 const BYTES_PER_MESSAGE: usize = 1 << 20;
@@ -18,16 +19,16 @@ pub struct EncodedPart {
 }
 
 impl Part for EncodedPart {
-    fn encode(mut batch: RowBatch) -> Result<Self, QueryError> {
+    fn encode(mut batch: RowBatch, wants_tags: bool) -> Result<Self, QueryError> {
         Ok(EncodedPart {
             _buffer: batch.buffer.take(),
-            messages: messages(batch)?,
+            messages: messages(batch, if wants_tags { Encoding::Tagged } else { Encoding::Plain })?,
         })
     }
 }
 
 /// Nearly always one; the last says whether the answer is done.
-fn messages(part: RowBatch) -> Result<Vec<ExecuteQueryResponse>, QueryError> {
+fn messages(part: RowBatch, encoding: Encoding) -> Result<Vec<ExecuteQueryResponse>, QueryError> {
     let message = |rows| ExecuteQueryResponse {
         rows,
         snapshot: part.snapshot.at.0,
@@ -41,7 +42,7 @@ fn messages(part: RowBatch) -> Result<Vec<ExecuteQueryResponse>, QueryError> {
             messages.push(message(mem::take(&mut rows)));
             bytes = 0;
         }
-        let row = kotoba_wire::row(row, &mut buffer).map_err(GraphError::from)?;
+        let row = kotoba_wire::row(row, encoding, &mut buffer).map_err(GraphError::from)?;
         bytes += row.len();
         rows.push(row);
     }

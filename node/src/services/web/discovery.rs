@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::guard::name_in;
 use super::{Web, base_url, text};
-use crate::services::bolt::metadata::NEO4J_VERSION;
+use crate::services::bolt::metadata::neo4j_version;
 
 /// Any other request for `/` gets the console.
 pub fn is_wanted(request: &Request) -> bool {
@@ -20,7 +20,7 @@ pub fn document(web: &Web, request: &Request) -> Response {
     let mut document = json!({
         "query": format!("{base}/db/{{databaseName}}/query/v2"),
         "transaction": format!("{base}/db/{{databaseName}}/tx"),
-        "neo4j_version": NEO4J_VERSION,
+        "neo4j_version": neo4j_version(&web.process),
         "neo4j_edition": "community",
     });
     if let Some(bolt) = web.process.config.bolt_address() {

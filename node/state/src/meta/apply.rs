@@ -45,7 +45,7 @@ pub(super) type Refusal = String;
 impl Catalogue {
     /// Applies a command. On a refusal the catalogue may be half changed: the caller drops it.
     pub(super) fn apply(&mut self, command: &Command) -> Result<Answer, Refusal> {
-        if self.settings.is_none() && !matches!(command, Command::Found { .. }) {
+        if self.settings.is_none() && !matches!(command, Command::Found { .. } | Command::NoteFoundingLevel(_)) {
             return Err("the cluster is not founded yet".to_owned());
         }
         let answer = self.change(command)?;
@@ -149,6 +149,10 @@ impl Catalogue {
             Command::Grow(command) => self.grow(*command),
             Command::GatherLeaders(gathers) => {
                 self.gathers_leaders = *gathers;
+                Ok(Answer::Done)
+            }
+            Command::NoteFoundingLevel(level) => {
+                self.founding_level = *level;
                 Ok(Answer::Done)
             }
             Command::NoteBlocks => {

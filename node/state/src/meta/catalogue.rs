@@ -269,6 +269,8 @@ pub struct Catalogue {
     pub gathers_leaders: bool,
     /// All state files hold blocks, whose checksums cover every pair. Only then may records omit their content ids.
     pub has_blocks: bool,
+    /// The format level at which the cluster was founded, or 0 if that was below 3. An upgrade does not change it.
+    pub founding_level: u32,
     pub databases: Databases,
     pub projection_host: Option<ProjectionHost>,
     /// This is derived from `growth` and `partitions`, and is not stored. Use [`Catalogue::layout`].

@@ -255,6 +255,8 @@ pub enum Command {
     Database(DatabaseCommand),
     /// It is sent only from format level 3.
     ChooseProjectionHost(ProjectionHost),
+    /// Notes the format level of the first members, if it is at least 3. It precedes `Found`, so that no client comes between.
+    NoteFoundingLevel(u32),
 }
 
 /// The leader of a group, as its own members tell.

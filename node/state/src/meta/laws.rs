@@ -344,6 +344,7 @@ fn gives_something(command: &Command) -> bool {
         | Command::Grow(_)
         | Command::GatherLeaders(_)
         | Command::NoteBlocks
+        | Command::NoteFoundingLevel(_)
         | Command::ChooseProjectionHost(_)
         | Command::NoteLeaders { .. } => false,
     }

@@ -33,6 +33,7 @@ const GROWTH: &[u8] = b"y";
 const GATHERS_LEADERS: &[u8] = b"z";
 /// All lower-case letters are taken, some of them by the events and the timeline.
 const HAS_BLOCKS: &[u8] = b"B";
+const FOUNDING_LEVEL: &[u8] = b"F";
 const PROJECTION_HOST: &[u8] = b"P";
 const ROLES: &[u8] = b"R";
 const ISSUERS: &[u8] = b"I";
@@ -62,6 +63,7 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         read_only_since: single(view, READ_ONLY)?,
         growth: single(view, GROWTH)?,
         gathers_leaders: single(view, GATHERS_LEADERS)?.unwrap_or_default(),
+        founding_level: single(view, FOUNDING_LEVEL)?.unwrap_or_default(),
         has_blocks: single(view, HAS_BLOCKS)?.unwrap_or_default(),
         databases: Databases {
             rows: all(view, DATABASES)?,
@@ -126,6 +128,9 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
     }
     if before.gathers_leaders != after.gathers_leaders {
         store.put(GATHERS_LEADERS, &encode(&after.gathers_leaders))?;
+    }
+    if before.founding_level != after.founding_level {
+        store.put(FOUNDING_LEVEL, &encode(&after.founding_level))?;
     }
     if before.has_blocks != after.has_blocks {
         store.put(HAS_BLOCKS, &encode(&after.has_blocks))?;

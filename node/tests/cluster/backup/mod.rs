@@ -11,6 +11,7 @@ mod restore;
 mod rules;
 mod s3;
 mod seaweed;
+mod vectors;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

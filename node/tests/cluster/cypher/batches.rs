@@ -133,3 +133,31 @@ fn a_concurrent_batch_that_fails_is_reported_and_the_others_commit() {
         assert_eq!(bolt.query("MATCH (n:A) RETURN n.id ORDER BY n.id"), "1; 2; 3; 4; 5");
     });
 }
+
+#[test]
+fn a_batch_fails_when_its_time_for_retries_has_passed() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let [mut bolt, mut holder] = [(); 2].map(|()| Bolt::connect(cluster.bolt(1)));
+        bolt.query("FOR i IN [1, 2, 3] CREATE (:A {i: i})");
+        holder.begin();
+        holder.query("MATCH (a:A {i: 2}) SET a._lock = true");
+        let text = "MATCH (a:A) WITH a, a.i AS i ORDER BY i CALL (a) { SET a.done = true } IN TRANSACTIONS OF 1 ROW
+            ON ERROR RETRY FOR 0.2 SECONDS THEN CONTINUE REPORT STATUS AS s RETURN i, s.committed";
+        assert_eq!(bolt.query(text), "1, true; 2, false; 3, true");
+        assert_eq!(bolt.query("MATCH (a:A) WHERE a.done RETURN a.i ORDER BY a.i"), "1; 3");
+    });
+}
+
+#[test]
+fn concurrent_batches_with_a_common_value_of_disjoint_by_run_in_order() {
+    run(async {
+        let cluster = Cluster::of(3).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        bolt.query("FOR i IN [0, 1] CREATE (:Counter {i: i, n: 0})");
+        let text = "FOR turn IN range(1, 100) MATCH (c:Counter) WITH turn, c ORDER BY turn
+            CALL (c) { SET c.n = c.n + 1 RETURN c.n AS n } IN 8 CONCURRENT TRANSACTIONS OF 1 ROW DISJOINT BY (c)
+            FILTER n = turn RETURN count(*)";
+        assert_eq!(bolt.query(text), "200");
+    });
+}

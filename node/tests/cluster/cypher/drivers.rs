@@ -61,16 +61,31 @@ fn python_6() {
 }
 
 #[test]
-fn javascript() {
-    check("javascript");
+fn javascript_5() {
+    check("javascript@5");
 }
 
 #[test]
-fn go() {
-    check("go");
+fn javascript_6() {
+    check("javascript@6");
 }
 
 #[test]
-fn java() {
-    check("java");
+fn go_5() {
+    check("go@v5.28.4");
+}
+
+#[test]
+fn go_6() {
+    check("go@v6.2.0");
+}
+
+#[test]
+fn java_5() {
+    check("java@5.28.9");
+}
+
+#[test]
+fn java_6() {
+    check("java@6.3.0");
 }

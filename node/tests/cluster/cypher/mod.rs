@@ -31,6 +31,8 @@ mod tools;
 mod transactional_api;
 mod transactions;
 mod values;
+mod vectors;
+mod versions;
 
 use kotoba_harness::bolt::{Bolt, rows_text};
 

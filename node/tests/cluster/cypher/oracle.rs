@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Command;
 
-use kotoba_conformance::naive::{Graph, INDEXES, random_pair};
+use kotoba_conformance::naive::{Graph, INDEXES, random_pair, random_pair_of_cypher_25};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::settings::Pace;
 use rand::SeedableRng;
@@ -17,11 +17,32 @@ use crate::neo4j::Neo4j;
 
 const RANDOM_GRAPHS: u64 = 40;
 const CHANGES_PER_GRAPH: usize = 14;
+const CASES_OF_2026: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/cases-2026");
 const IMPORT_DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/import");
 
 #[test]
 fn the_cases_give_the_recorded_answers_of_neo4j() {
     check_on_a_new_cluster(None);
+}
+
+#[test]
+fn the_cases_of_cypher_25_give_the_recorded_answers_of_neo4j_2026() {
+    check_on_a_new_cluster(Some(Path::new(CASES_OF_2026)));
+}
+
+#[test]
+#[ignore = "starts Neo4j"]
+fn a_running_neo4j_2026_gives_the_recorded_answers_and_agrees_on_random_statements() {
+    let directory = tempfile::tempdir().unwrap();
+    let Some(neo4j) = Neo4j::start("2026.08.1", &directory.path().join("neo4j")) else {
+        return;
+    };
+    oracle("verify", neo4j.bolt, Some(Path::new(CASES_OF_2026)));
+    let cases = directory.path().join("random.cypher");
+    fs::write(&cases, random_cases(random_pair_of_cypher_25)).unwrap();
+    oracle("record", neo4j.bolt, Some(&cases));
+    drop(neo4j);
+    check_on_a_new_cluster(Some(&cases));
 }
 
 #[test]
@@ -33,7 +54,7 @@ fn a_running_neo4j_gives_the_recorded_answers_and_agrees_on_random_statements() 
     };
     oracle("verify", neo4j.bolt, None);
     let cases = directory.path().join("random.cypher");
-    fs::write(&cases, Vec::from_iter((0..RANDOM_GRAPHS).map(random_case)).join("\n\n")).unwrap();
+    fs::write(&cases, random_cases(random_pair)).unwrap();
     oracle("record", neo4j.bolt, Some(&cases));
     let batches = directory.path().join("batches.cypher");
     oracle("record-batches", neo4j.bolt, Some(&batches));
@@ -64,8 +85,14 @@ fn oracle(command: &str, bolt: SocketAddr, cases: Option<&Path>) {
     }
 }
 
+type Generator = fn(&Graph, &mut StdRng) -> (String, String);
+
+fn random_cases(generate: Generator) -> String {
+    Vec::from_iter((0..RANDOM_GRAPHS).map(|seed| random_case(seed, generate))).join("\n\n")
+}
+
 /// Returns random changes of a graph, with random queries between them. Every second graph has indexes.
-fn random_case(seed: u64) -> String {
+fn random_case(seed: u64, generate: Generator) -> String {
     let mut random = StdRng::seed_from_u64(seed);
     let mut graph = Graph::default();
     let mut statements = Vec::new();
@@ -75,7 +102,7 @@ fn random_case(seed: u64) -> String {
     }
     for step in 0..CHANGES_PER_GRAPH {
         statements.push(graph.change(&mut random));
-        let queries = std::iter::repeat_with(|| random_pair(&graph, &mut random).0);
+        let queries = std::iter::repeat_with(|| generate(&graph, &mut random).0);
         statements.extend(queries.filter(|query| !mixes_kinds_of_repetition(query)).take(step / 2));
     }
     statements.join("\n")

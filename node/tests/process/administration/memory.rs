@@ -58,7 +58,11 @@ impl Small {
     /// Sends a statement over Bolt, the Query API and gRPC, and returns the three errors or "ok". `maps` is the length of `$a`.
     async fn ask_everywhere(&self, statement: &str, maps: usize) -> [String; 3] {
         let parameter = Value::List(vec![map([("a", 1.into())]); maps]);
-        let message = [("a".to_owned(), kotoba_wire::value_message(&parameter))].into();
+        let message = [(
+            "a".to_owned(),
+            kotoba_wire::value_message(&parameter, kotoba_wire::Encoding::Plain),
+        )]
+        .into();
         let list = vec![r#"{"a":1}"#; maps].join(",");
         let body = format!(
             r#"{{"statement": {}, "parameters": {{"a": [{list}]}}}}"#,

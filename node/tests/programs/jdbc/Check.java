@@ -77,7 +77,8 @@ public class Check {
     }
 
     static void server(DatabaseMetaData metadata) throws SQLException {
-        same(metadata.getDatabaseMajorVersion(), 5);
+        var version = System.getenv().getOrDefault("KOTOBA_NEO4J_VERSION", "2026.08.0");
+        same(metadata.getDatabaseMajorVersion(), Integer.parseInt(version.split("\\.")[0]));
         same(metadata.isReadOnly(), false);
         same(metadata.getMaxConnections() >= 0, true);
         same(rows(metadata.getCatalogs(), "TABLE_CAT"), List.of("neo4j", "system"));

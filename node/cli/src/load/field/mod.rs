@@ -3,6 +3,8 @@
 //! A spelling that has one meaning is read. One that has two, as `1,250` and `01/02/2024` have, needs a setting, which the error names.
 
 mod number;
+pub(super) mod options;
+mod tagged;
 mod temporal;
 pub(super) mod typed_json;
 
@@ -11,6 +13,7 @@ use kotoba_graph::limits::{MAX_ELEMENTS, MAX_ENTITY_BYTES};
 use kotoba_proto::v1::Value;
 use kotoba_proto::value::ValueType;
 pub(super) use number::Decimal;
+pub(crate) use tagged::TaggedType;
 pub(super) use temporal::{Zone, parse_date_format};
 
 use super::document::apoc_json;
@@ -45,6 +48,8 @@ pub(super) struct Defaults {
     pub is_typed: bool,
     /// True if `""` is an empty value, and if a whole number in a list of floats stays an integer.
     pub is_verbatim: bool,
+    /// If this is set, it is the type of the column, whose `ValueType` is then `Json`.
+    pub tagged: Option<TaggedType>,
 }
 
 impl Notation {
@@ -78,6 +83,10 @@ impl Notation {
                 "the value has {} bytes, but a node or relationship can hold at most {MAX_ENTITY_BYTES}",
                 text.len()
             ));
+        }
+        if let Some(tagged) = defaults.tagged {
+            let has_commas = self.decimal == Some(Decimal::Comma) && separator != ',';
+            return tagged.read(&text.replace(',', if has_commas { "." } else { "," }), separator);
         }
         let ValueType::List(element) = value_type else {
             let may_be_list = self.has_json_lists && *value_type == ValueType::String;

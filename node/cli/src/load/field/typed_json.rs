@@ -8,6 +8,8 @@ use kotoba_proto::v1::value::Kind;
 use kotoba_proto::v1::{Point, Value};
 use kotoba_proto::value::{Properties, ValueType};
 
+use super::TaggedType;
+
 pub(crate) const TYPE_KEY: &str = "$type";
 pub(crate) const VALUE_KEY: &str = "_value";
 
@@ -39,6 +41,9 @@ pub(super) fn resolve(json: &Value) -> Result<Value, String> {
             .map(Value::from)
             .map_err(|error| error.to_string()),
         (Some(name), Some(Kind::String(text))) => {
+            if let Some(tagged) = TaggedType::named(name) {
+                return tagged?.read(text, ';');
+            }
             let value_type = name.parse::<ValueType>().map_err(|_| malformed())?;
             super::parse(&value_type, text)
         }

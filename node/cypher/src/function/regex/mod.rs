@@ -6,6 +6,7 @@
 mod backtracker;
 mod classes;
 mod matcher;
+pub mod replace;
 mod searcher;
 mod translate;
 

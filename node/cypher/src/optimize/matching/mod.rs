@@ -7,6 +7,7 @@ mod anchors;
 mod components;
 mod cycle_joins;
 mod greedy;
+mod invariants;
 mod join_order;
 mod paths;
 
@@ -20,7 +21,7 @@ use super::predicates::{self, ByEntity};
 use super::rules::{Rule, hash_joins};
 use super::{Optimizer, Planning};
 use crate::plan::{Analysis, Column, Columns, End, Expr, Hop, Join, Link, Operator, QueryGraph, Source};
-use crate::syntax::tree::Labels;
+use crate::syntax::tree::{Labels, PathMode};
 
 struct MatchPlanner<'a, 'p> {
     optimizer: &'a mut Optimizer<'p>,
@@ -80,6 +81,7 @@ pub(super) fn plan(optimizer: &mut Optimizer, graph: &QueryGraph, input: Input) 
 fn plan_components(optimizer: &mut Optimizer, graph: &QueryGraph, input: Input) -> Vec<Operator> {
     let predicates = predicates::of_graph(graph);
     let mut planner = MatchPlanner::new(optimizer, graph, &predicates, input);
+    planner.direct_pruned_links();
     planner.add_filters();
     if let Some(selection) = &graph.selection {
         planner.add_selection(selection);
@@ -301,14 +303,15 @@ impl<'a, 'p> MatchPlanner<'a, 'p> {
 
     fn follow(&mut self, position: usize) -> Source {
         let link = &self.graph.links[position];
-        if link.repeated.is_some() {
-            return self.repetition(position);
-        }
         if self.has(link.column) {
             return Source::Ends {
                 left: self.end(link.ends[0]),
                 pattern: self.hop(position),
             };
+        }
+        let filter = self.pruning_filter(link);
+        if link.repeated.is_some() || filter.is_some() || (link.length.is_some() && link.mode != PathMode::Trail) {
+            return self.repetition(position, filter);
         }
         Source::Hop(self.hop(position))
     }

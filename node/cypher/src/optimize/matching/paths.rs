@@ -30,7 +30,7 @@ impl MatchPlanner<'_, '_> {
         }
     }
 
-    pub(super) fn repetition(&mut self, position: usize) -> Source {
+    pub(super) fn repetition(&mut self, position: usize, filter: Option<Expr>) -> Source {
         let Hop {
             from,
             to,
@@ -44,9 +44,10 @@ impl MatchPlanner<'_, '_> {
             segments,
             is_reversed,
             unlike,
+            mode: self.graph.links[position].mode,
             selector: None,
             path: None,
-            filter: None,
+            filter,
             bidirectional: None,
         }))
     }
@@ -79,7 +80,11 @@ impl MatchPlanner<'_, '_> {
             segment.groups.clone_from(&repeated.groups);
             return segment;
         }
-        let edge = link.each.as_ref().map_or(link.column, |each| each.edge);
+        let edge = match (&link.each, link.length) {
+            (Some(each), _) => each.edge,
+            (None, Some(_)) => self.optimizer.column(),
+            (None, None) => link.column,
+        };
         segment.edges.push(edge);
         segment.body.push(Operator::Expand(Source::Hop(Hop {
             from: entry,
@@ -152,14 +157,14 @@ impl MatchPlanner<'_, '_> {
         let is_plain =
             matches!(self.graph.links.as_slice(), [link] if link.repeated.is_none() && !known.contains(&link.column));
         let has_plain_end = known.contains(&to) && segments[0].end_filter.is_none();
-        let is_bidirectional =
-            is_plain && has_plain_end && selection.selector.count == 1 && segments[0].bounds().min <= 1;
+        let is_bidirectional = is_plain && has_plain_end && segments[0].bounds().min <= 1;
         let search = PathSearch {
             from,
             segments,
             is_reversed,
             unlike: Vec::new(),
-            selector: Some(selection.selector),
+            mode: self.graph.links[0].mode,
+            selector: Some(selection.selector.clone()),
             path: self.graph.paths.first().map(|path| path.projection()),
             filter: Expr::all(conditions),
             bidirectional: is_bidirectional.then(|| self.hop(0)),

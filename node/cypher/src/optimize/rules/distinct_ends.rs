@@ -1,5 +1,6 @@
 //! Searches breadth first, and visits each node once, if only the distinct ends of a pattern's trails are used.
 
+use crate::datum::Datum;
 use crate::function::Aggregation;
 use crate::optimize::Optimizer;
 use crate::optimize::duplicates::input_is_set;
@@ -46,7 +47,7 @@ fn prune(operators: &mut Vec<Operator>, mut is_set: bool, uses: &[usize]) {
                     .all(|segment| segment.groups.is_empty() && uses[segment.column] == 0) =>
             {
                 search.selector.get_or_insert(Selector {
-                    count: 1,
+                    count: Expr::Constant(Datum::Integer(1)),
                     of_groups: false,
                 });
             }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::datum::{Arithmetic, Datum, Kinds, Ordered, calculate};
 use crate::error::Result;
+use crate::function::coll::{distinct, flatten, sort};
 use crate::function::{Arguments, NativeFunction};
 use crate::run::Invocation;
 use crate::run::native::Group;
@@ -22,10 +23,7 @@ const FUNCTIONS: &[NativeFunction] = &[
         Ok(list.into())
     }),
     NativeFunction::seeing_nulls("apoc.coll.flatten", |a| {
-        a.meter.check(a.get(0).size())?;
-        let mut flat = Vec::new();
-        flatten(a.list(0), if a.is_true(1) { usize::MAX } else { 1 }, &mut flat);
-        Ok(flat.into())
+        flatten(a, if a.is_true(1) { usize::MAX } else { 1 })
     }),
     NativeFunction::seeing_nulls("apoc.coll.frequencies", frequencies),
     NativeFunction::seeing_nulls("apoc.coll.indexOf", |a| {
@@ -36,11 +34,7 @@ const FUNCTIONS: &[NativeFunction] = &[
     NativeFunction::strict("apoc.coll.min", |a| Ok(extreme(a.list(0), Ordering::Less))),
     NativeFunction::seeing_nulls("apoc.coll.removeAll", remove_all),
     NativeFunction::strict("apoc.coll.runningTotal", running_total),
-    NativeFunction::seeing_nulls("apoc.coll.sort", |a| {
-        let mut list = a.list(0).to_vec();
-        list.sort_by(Datum::ordered);
-        Ok(list.into())
-    }),
+    NativeFunction::seeing_nulls("apoc.coll.sort", sort),
     NativeFunction::seeing_nulls("apoc.coll.sortMulti", sort_multi),
     NativeFunction::seeing_nulls("apoc.coll.sortText", super::collation::sort_text),
     NativeFunction::strict("apoc.coll.stdev", standard_deviation),
@@ -69,12 +63,6 @@ async fn elements(call: &Invocation<'_>) -> Result<()> {
     call.give(row).await
 }
 
-pub(super) fn distinct(list: &[Datum]) -> Vec<Datum> {
-    let mut seen = BTreeSet::new();
-    let is_new = |value: &&Datum| seen.insert(Ordered((*value).clone()));
-    list.iter().filter(is_new).cloned().collect()
-}
-
 /// The selections of one size are ordered by their last element, then by the one before it, and so on.
 fn combinations(arguments: &Arguments) -> Result<Datum> {
     let list = arguments.list(0);
@@ -98,15 +86,6 @@ fn combinations(arguments: &Arguments) -> Result<Datum> {
         }
     }
     Ok(selections.into())
-}
-
-fn flatten(list: &[Datum], levels: usize, flat: &mut Vec<Datum>) {
-    for element in list {
-        match element.as_list().filter(|_| levels > 0) {
-            Some(inner) => flatten(inner, levels - 1, flat),
-            None => flat.push(element.clone()),
-        }
-    }
 }
 
 fn frequencies(arguments: &Arguments) -> Result<Datum> {

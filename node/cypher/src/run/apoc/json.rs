@@ -235,6 +235,9 @@ impl Writer<'_> {
                     }
                     self.list(&elements).await?;
                 }
+                _ if let Some(vector) = value.as_vector() => {
+                    self.list(Datum::from(vector.to_list()).as_elements()).await?
+                }
                 _ => match point_entries(value) {
                     Some(entries) => self.object(&entries).await?,
                     None => self.text += &json!(text_of(value)).to_string(),

@@ -56,6 +56,7 @@ pub fn property(value: &Datum) -> String {
         (_, Some(Value::DateTime(_))) => "datetime",
         (_, Some(Value::LocalDateTime(_))) => "localdatetime",
         (_, Some(Value::Duration(_))) => "duration",
+        (_, Some(Value::Uuid(_))) => "uuid",
         (Datum::Map(map), _) => return properties(map.iter()),
         _ => return text_of(value),
     };

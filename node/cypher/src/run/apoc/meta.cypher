@@ -14,7 +14,10 @@ apoc.map.fromPairs([key IN keys(apoc.any.properties(props)) | [key, apoc.meta.cy
 
 // FUNCTION kotoba.propertyType(value :: ANY) :: STRING
 // Returns the name that `db.schema.nodeTypeProperties` uses for the type of a value, for example `Long` or
-// `StringArray`.
+// `StringArray`, in Cypher 5.
+
+// FUNCTION kotoba.schemaType(value :: ANY) :: STRING
+// Does the same as `kotoba.propertyType` in Cypher 5, and the same as `valueType` in Cypher 25.
 
 // READ apoc.meta.data(config = {} :: MAP) :: (label :: STRING, property :: STRING, count :: INTEGER,
 //   unique :: BOOLEAN, index :: BOOLEAN, existence :: BOOLEAN, type :: STRING, array :: BOOLEAN, sample :: LIST<ANY>,

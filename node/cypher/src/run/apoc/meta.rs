@@ -2,8 +2,9 @@
 
 use kotoba_graph::value::Value;
 
-use crate::datum::Datum;
+use crate::datum::{Datum, ValueType};
 use crate::function::NativeFunction;
+use crate::language::Language;
 use crate::run::native::Group;
 
 pub const GROUP: Group = Group {
@@ -14,6 +15,12 @@ pub const GROUP: Group = Group {
 const FUNCTIONS: &[NativeFunction] = &[
     NativeFunction::seeing_nulls("apoc.meta.cypher.type", |a| Ok(type_name(a.get(0)).into())),
     NativeFunction::strict("kotoba.propertyType", |a| Ok(property_type(a.get(0)).into())),
+    NativeFunction::strict("kotoba.schemaType", |a| {
+        Ok(match a.ambient.language {
+            Language::Cypher5 => property_type(a.get(0)).into(),
+            Language::Cypher25 => ValueType::of(a.values).to_string().into(),
+        })
+    }),
 ];
 
 fn type_name(value: &Datum) -> String {
@@ -67,6 +74,8 @@ fn names(value: &Datum) -> Names {
         (_, Some(Value::LocalDateTime(_))) => ("LOCAL_DATE_TIME", "LocalDateTime"),
         (_, Some(Value::Duration(_))) => ("DURATION", "Duration"),
         (_, Some(Value::Point(_))) => ("POINT", "Point"),
+        (_, Some(Value::Vector(_))) => ("VECTOR", "Vector"),
+        (_, Some(Value::Uuid(_))) => ("UUID", "UUID"),
         (Datum::Other(_), _) => ("BYTE_ARRAY", "ByteArray"),
     };
     Names { apoc, stored }

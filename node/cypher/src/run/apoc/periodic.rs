@@ -7,7 +7,7 @@ use crate::changes::Counters;
 use crate::datum::{Datum, Map};
 use crate::error::Result;
 use crate::run::native::Group;
-use crate::run::{Invocation, NativeProcedure, Nested, Request, begin_input, commit_batch, end_input, lock};
+use crate::run::{Invocation, NativeProcedure, Nested, OnFailure, Request, begin_input, commit_batch, end_input, lock};
 
 pub const GROUP: Group = Group {
     functions: &[],
@@ -158,7 +158,7 @@ impl Action<'_> {
             })
         };
         for attempt in 0..=self.retries {
-            match commit_batch(call.context, true, work).await? {
+            match commit_batch(call.context, OnFailure::CONTINUE, work).await? {
                 Ok(()) => break,
                 Err(_) if attempt < self.retries => totals.retries += 1,
                 Err(message) => {
@@ -273,7 +273,10 @@ async fn commit(call: &Invocation<'_>) -> Result<()> {
         parameters.insert("_total".to_owned(), Datum::of_count(totals.rows));
         let statement = Nested::compile(call, text, &Map::new(), &parameters).await?;
         totals.batches += 1;
-        let outcome = commit_batch(call.context, true, || Box::pin(count_updates(call, &statement))).await?;
+        let outcome = commit_batch(call.context, OnFailure::CONTINUE, || {
+            Box::pin(count_updates(call, &statement))
+        })
+        .await?;
         last = outcome.unwrap_or_else(|message| {
             totals.note_failure(message, 0);
             0

@@ -1,9 +1,9 @@
 //! `apoc.refactor.*`.
 
-use super::coll::distinct;
 use super::failure;
 use crate::datum::Datum;
 use crate::error::Result;
+use crate::function::coll::distinct;
 use crate::function::{Arguments, NativeFunction, Searcher};
 use crate::run::native::Group;
 

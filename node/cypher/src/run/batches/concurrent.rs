@@ -7,7 +7,9 @@ use std::mem;
 
 use super::{Batcher, Ending, end_transaction};
 use crate::changes::Counters;
+use crate::datum::hash_of;
 use crate::error::Result;
+use crate::hashed::HashSet;
 use crate::meter::Charge;
 use crate::run::context::lock;
 use crate::run::request::{Reply, Request};
@@ -51,8 +53,8 @@ impl Batcher<'_> {
             return Ok(Some(batch));
         }
         let has_room = self.context.meter.fullness() < START_UNTIL;
-        self.finish_started(if has_room { self.concurrency.most - 1 } else { 0 })
-            .await?;
+        let may_overlap = self.disjoint_from(&batch).min(self.concurrency.most - 1);
+        self.finish_started(if has_room { may_overlap } else { 0 }).await?;
         if self.concurrency.batches_to_run_alone > 0 || self.is_broken {
             self.concurrency.batches_to_run_alone = self.concurrency.batches_to_run_alone.saturating_sub(1);
         } else if let Some(started) = self.start(&batch).await? {
@@ -66,6 +68,24 @@ impl Batcher<'_> {
         }
         self.finish_started(0).await?;
         Ok(Some(batch))
+    }
+
+    /// Returns how many of the newest started batches share no value of `DISJOINT BY` with a batch.
+    fn disjoint_from(&self, batch: &[Row]) -> usize {
+        let started = &self.concurrency.started;
+        let Some(column) = self.batches.disjoint_by else {
+            return started.len();
+        };
+        let hashes = |rows: &[Row]| {
+            let values = rows.iter().flat_map(|row| row.get(column).as_elements());
+            HashSet::from_iter(values.map(|value| hash_of([value])))
+        };
+        let own = hashes(batch);
+        started
+            .iter()
+            .rev()
+            .take_while(|other| hashes(&other.input).is_disjoint(&own))
+            .count()
     }
 
     async fn start(&mut self, batch: &[Row]) -> Result<Option<Started>> {

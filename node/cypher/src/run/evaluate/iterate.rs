@@ -33,7 +33,12 @@ fn for_row<'a>(context: &'a Context, expr: &'a Expr, row: &'a mut Row) -> Boxed<
     match expr {
         Expr::Comprehension(over, value) => Box::pin(comprehension(context, over, value.as_deref(), row)),
         Expr::Quantifier(kind, over) => Box::pin(quantifier(context, *kind, over, row)),
-        Expr::Reduce { total, over, values } => Box::pin(reduce(context, *total, over, values, row)),
+        Expr::Reduce {
+            total,
+            over,
+            values,
+            invariant,
+        } => Box::pin(reduce(context, *total, over, values, invariant.as_deref(), row)),
         other => Box::pin(evaluate(context, other, row)),
     }
 }
@@ -115,18 +120,27 @@ async fn reduce(
     total: Column,
     over: &Iteration,
     [initial, step]: &[Expr; 2],
+    invariant: Option<&Expr>,
     row: &mut Row,
 ) -> Result<Datum> {
     let mut value = evaluate(context, initial, row).await?;
     let Some(mut elements) = Elements::of(context, over, row).await? else {
         return Ok(Datum::Null);
     };
-    while elements.next_passing(context, row).await? {
+    let mut has_held = Some(true);
+    while has_held != Some(false) && elements.next_passing(context, row).await? {
         row.set(total, value);
         value = next_total(context, total, step, row).await?;
+        if let Some(invariant) = invariant {
+            row.set(total, value.clone());
+            let truth = evaluate(context, invariant, row).await?.truth()?;
+            if truth != Some(true) {
+                has_held = truth;
+            }
+        }
     }
     row.set(total, Datum::Null);
-    Ok(value)
+    Ok(if invariant.is_some() { has_held.into() } else { value })
 }
 
 /// Evaluates the step of `reduce`. If that adds something to the total, a list grows in place instead of being copied.

@@ -10,7 +10,7 @@ use kotoba_projections::Page;
 use crate::changes::Entity;
 use crate::datum::Datum;
 use crate::error::Result;
-use crate::run::{Context, Invocation, commit_batch, create_edge, end_input, lock, prefetch, update};
+use crate::run::{Context, Invocation, OnFailure, commit_batch, create_edge, end_input, lock, prefetch, update};
 
 /// A batch ends when its changes take so much memory, or an eighth of the statement's.
 const BATCH_BYTES: usize = 8 << 20;
@@ -56,7 +56,10 @@ impl<'a> Writer<'a> {
         let counters = *lock(&context.counters);
         let mut done = 0;
         while done < item_count(page) {
-            let outcome = commit_batch(context, false, || Box::pin(write_batch(context, page, done))).await?;
+            let outcome = commit_batch(context, OnFailure::default(), || {
+                Box::pin(write_batch(context, page, done))
+            })
+            .await?;
             let batch = outcome.expect("a failure of the batch fails the statement");
             done += batch.items;
             self.written.entities += batch.entities;

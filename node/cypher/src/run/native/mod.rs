@@ -45,7 +45,7 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
     ("db.cdc.query", |call| Box::pin(changes::query(call))),
     ("db.clearQueryCaches", |call| Box::pin(clear_plans(call))),
     ("db.constraints", |call| {
-        Box::pin(call.give_all(rules::constraints(&call.context.schema)))
+        Box::pin(call.give_all(rules::constraints(&call.context.schema, call.context.ambient.language)))
     }),
     ("db.create.setNodeVectorProperty", |call| Box::pin(set_vector(call))),
     ("db.create.setRelationshipVectorProperty", |call| {
@@ -57,6 +57,7 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
     ("db.info", |call| {
         Box::pin(call.give([Datum::Null, (&*call.context.database).into(), Datum::Null]))
     }),
+    ("dbms.components", |call| Box::pin(components(call))),
     ("dbms.functions", |call| Box::pin(catalogue::functions(call))),
     ("dbms.procedures", |call| Box::pin(catalogue::procedures(call))),
     ("kotoba.candidates", |call| Box::pin(candidates(call))),
@@ -109,12 +110,29 @@ async fn set_vector(call: &Invocation<'_>) -> Result<()> {
         return Ok(());
     };
     let invalid = || call.failure(format!("the list is not a vector: {VECTOR_RULE}"));
-    let elements = vector_elements(call.arguments[2].as_elements()).ok_or_else(invalid)?;
+    let elements = vector_elements(&call.arguments[2]).ok_or_else(invalid)?;
     let vector = elements
         .into_iter()
         .map(|element| Datum::Float(element.into()))
         .collect();
     set_property(call.context, &entity, call.text(1)?, &vector).await
+}
+
+/// Programs for Neo4j 5 may expect exactly one row.
+async fn components(call: &Invocation<'_>) -> Result<()> {
+    let row = |name: &str, versions: &[&str], edition: &str| -> [Datum; 3] {
+        [
+            name.into(),
+            versions.iter().copied().map(Datum::from).collect(),
+            edition.into(),
+        ]
+    };
+    let version = call.context.neo4j_version;
+    call.give(row("Neo4j Kernel", &[version], "community")).await?;
+    if !version.starts_with("5.") {
+        call.give(row("Cypher", &["5", "25"], "")).await?;
+    }
+    Ok(())
 }
 
 async fn clear_plans(call: &Invocation<'_>) -> Result<()> {
@@ -126,6 +144,9 @@ async fn set_metadata(call: &Invocation<'_>) -> Result<()> {
     let Some(Value::Map(metadata)) = call.arguments[0].to_value() else {
         return Err(call.failure("the metadata must be a map without nodes, relationships or paths"));
     };
+    metadata
+        .values()
+        .try_for_each(|value| call.context.check_level_of(value))?;
     call.context.ask(Request::SetMetadata(metadata)).await;
     Ok(())
 }

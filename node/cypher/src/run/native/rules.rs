@@ -6,6 +6,7 @@ use kotoba_graph::value::{Properties, Value};
 
 use super::Rows;
 use crate::datum::{Datum, Map};
+use crate::language::Language;
 
 pub fn indexes(schema: &Schema) -> Rows {
     let row = |rule: &Rule| {
@@ -45,7 +46,7 @@ pub fn indexes(schema: &Schema) -> Rows {
         .collect()
 }
 
-pub fn constraints(schema: &Schema) -> Rows {
+pub fn constraints(schema: &Schema, language: Language) -> Rows {
     let row = |rule: &Rule| {
         let Definition { kind, of_edges, .. } = &rule.definition;
         let name = match (kind, of_edges) {
@@ -55,6 +56,8 @@ pub fn constraints(schema: &Schema) -> Rows {
             (Kind::Key, true) => "RELATIONSHIP_KEY",
             (Kind::Typed(_), false) => "NODE_PROPERTY_TYPE",
             (Kind::Typed(_), true) => "RELATIONSHIP_PROPERTY_TYPE",
+            (_, false) if language == Language::Cypher25 => "NODE_PROPERTY_UNIQUENESS",
+            (_, true) if language == Language::Cypher25 => "RELATIONSHIP_PROPERTY_UNIQUENESS",
             (_, false) => "UNIQUENESS",
             (_, true) => "RELATIONSHIP_UNIQUENESS",
         };

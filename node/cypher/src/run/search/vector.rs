@@ -64,6 +64,7 @@ fn filter_of(call: &Invocation<'_>, index: &Index, filter: &Datum) -> Result<(us
         ))
     })?;
     let value = || operand.to_value().unwrap_or(Value::Null);
+    call.context.check_level_of(&value())?;
     let test = match operator {
         "=" => Test::Equal(value()),
         "<" => Test::Less(value()),
@@ -133,7 +134,7 @@ async fn give_nearest(call: &Invocation<'_>, index: &Index<'_>, count: i64, filt
 
 fn query_vector(call: &Invocation<'_>, dimensions: Option<u16>, similarity: Similarity) -> Result<Vector> {
     let invalid = || call.failure(format!("the query is not a vector: {VECTOR_RULE}"));
-    let elements = vector_elements(call.arguments[2].as_elements()).ok_or_else(invalid)?;
+    let elements = vector_elements(&call.arguments[2]).ok_or_else(invalid)?;
     let length = elements.len();
     match dimensions.map(usize::from) {
         Some(expected) if length != expected => Err(call.failure(format!(

@@ -7,7 +7,7 @@ use kotoba_graph::value::Value;
 use super::{DEPTH_OF_A_QUERY, Parser};
 use crate::builtin::Builtin;
 use crate::error::Result;
-use crate::function::Aggregation;
+use crate::function::{Aggregation, DISTANCE_METRICS, NORM_METRICS};
 use crate::syntax::lexer::{self, Kind};
 use crate::syntax::tree::{Clause, Expr, ExprKind, Iteration, Quantifier, Query, Subquery};
 
@@ -34,6 +34,7 @@ impl Parser<'_> {
         let kind = match self.peek().kind {
             Kind::Integer | Kind::Float => self.number(false)?,
             Kind::String => ExprKind::Literal(Value::String(lexer::string(self.take())?)),
+            Kind::InterpolationStart => self.interpolation()?,
             Kind::Word | Kind::Escaped => self.word()?,
             _ if self.eat("-") => self.number(true)?,
             _ if self.eat("$") => ExprKind::Parameter(self.parameter_name()?),
@@ -47,6 +48,23 @@ impl Parser<'_> {
             _ => return Err(self.expected("an expression")),
         };
         Ok(kind.at(at))
+    }
+
+    fn interpolation(&mut self) -> Result<ExprKind> {
+        self.take();
+        let mut parts = Vec::new();
+        while self.peek().kind != Kind::InterpolationEnd {
+            let at = self.place();
+            if self.peek().kind == Kind::Text {
+                parts.push(ExprKind::Literal(Value::String(lexer::string(self.take())?)).at(at));
+            } else {
+                self.expect("{")?;
+                parts.push(self.expression()?);
+                self.expect("}")?;
+            }
+        }
+        self.take();
+        Ok(ExprKind::Interpolation(parts))
     }
 
     /// The sign belongs to the literal, or the smallest integer could not be written.
@@ -95,7 +113,9 @@ impl Parser<'_> {
             self.has_aggregate = true;
             Ok(ExprKind::CountRows)
         } else if self.eat("reduce (") {
-            self.reduce()
+            self.reduce(false)
+        } else if self.eat("allReduce (") {
+            self.reduce(true)
         } else if self.ahead(1).is("(") && (self.peek().is("shortestPath") || self.peek().is("allShortestPaths")) {
             self.pattern_expression()
         } else if self.begins_call() {
@@ -129,18 +149,34 @@ impl Parser<'_> {
         {
             self.take();
         }
+        let mut position = 0;
         let argument = |this: &mut Self| {
-            let (at, is_last) = (this.place(), this.ahead(1).is(")"));
-            let form = (function == "normalize" && is_last)
-                .then(|| this.normal_form())
-                .flatten();
-            form.map_or_else(|| this.expression(), |form| Ok(ExprKind::Literal(form.into()).at(at)))
+            let at = this.place();
+            let keyword = this.keyword_argument(&function, position)?;
+            position += 1;
+            keyword.map_or_else(|| this.expression(), |keyword| Ok(ExprKind::Literal(keyword).at(at)))
         };
         let arguments = self.until(")", argument)?;
         Ok(ExprKind::Call {
             function,
             is_distinct,
             arguments,
+        })
+    }
+
+    /// Some functions take a bare word as their last argument. It becomes a string.
+    fn keyword_argument(&mut self, function: &str, position: usize) -> Result<Option<Value>> {
+        let mut one_of = |words: &[&str]| match words.iter().find(|word| self.eat(word)) {
+            Some(word) => Ok(Value::from(*word)),
+            None => Err(self.expected(&words.join(" or "))),
+        };
+        Ok(match (function, position) {
+            ("vector_distance", 2) => Some(one_of(DISTANCE_METRICS)?),
+            ("vector_norm", 1) => Some(one_of(NORM_METRICS)?),
+            ("vector", 2) => Some(self.coordinate_type()?.name().into()),
+            ("property_exists", 1) => Some(Value::String(self.name()?.text)),
+            ("normalize", _) if self.ahead(1).is(")") => self.normal_form().map(Value::from),
+            _ => None,
         })
     }
 
@@ -195,7 +231,7 @@ impl Parser<'_> {
         Ok(Some((name.text, Some(value))))
     }
 
-    fn reduce(&mut self) -> Result<ExprKind> {
+    fn reduce(&mut self, has_invariant: bool) -> Result<ExprKind> {
         let total = self.name()?;
         self.expect("=")?;
         let initial = self.expression()?;
@@ -203,12 +239,18 @@ impl Parser<'_> {
         let over = self.iteration(Self::expression_before_bar)?;
         self.expect("|")?;
         let step = self.expression()?;
+        let mut invariant = None;
+        if has_invariant {
+            self.expect(",")?;
+            invariant = Some(self.expression()?);
+        }
         self.expect(")")?;
         Ok(ExprKind::Reduce {
             total,
             initial,
             over,
             step,
+            invariant,
         })
     }
 
@@ -263,12 +305,9 @@ impl Parser<'_> {
     /// What follows `{`: a query, or what a MATCH has.
     fn subquery(&mut self, kind: Subquery) -> Result<ExprKind> {
         let outer = mem::take(&mut self.has_aggregate);
-        let query = if self.peek().is("(") || self.ahead(1).is("=") || self.begins_selector() {
+        let query = if self.peek().is("(") || self.ahead(1).is("=") || self.begins_prefix() {
             let (at, kind) = (self.place(), self.match_clause(false)?);
-            Query {
-                parts: vec![vec![Clause { kind, at }]],
-                is_distinct: false,
-            }
+            Query::Clauses(vec![Clause { kind, at }])
         } else {
             self.query()?
         };

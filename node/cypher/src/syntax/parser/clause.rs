@@ -1,6 +1,4 @@
-//! Queries and their clauses.
-
-use std::collections::BTreeMap;
+//! The clauses of a query.
 
 use kotoba_graph::value::Value;
 
@@ -8,29 +6,19 @@ use super::{DEPTH_OF_A_QUERY, Parser};
 use crate::command::Argument;
 use crate::error::{Error, Result};
 use crate::syntax::tree::{
-    Assignment, Batches, Call, Clause, ClauseKind, Expr, ExprKind, Imports, Item, LoadCsv, OnError, Projection, Query,
-    Search, Yields,
+    Assignment, Call, Clause, ClauseKind, Expr, ExprKind, Imports, LoadCsv, Name, Search, Yields,
 };
 
 impl Parser<'_> {
-    pub(super) fn query(&mut self) -> Result<Query> {
-        let (mut parts, mut is_distinct) = (vec![self.clauses()?], None);
-        while self.eat("UNION") {
-            let this = self.eat("DISTINCT") || !self.eat("ALL");
-            if *is_distinct.get_or_insert(this) != this {
-                return Err(self.error("InvalidClauseComposition", "UNION and UNION ALL cannot be mixed"));
-            }
-            parts.push(self.clauses()?);
-        }
-        let is_distinct = is_distinct.unwrap_or(false);
-        Ok(Query { parts, is_distinct })
-    }
-
-    fn clauses(&mut self) -> Result<Vec<Clause>> {
+    pub(super) fn clauses(&mut self) -> Result<Vec<Clause>> {
         self.use_clause()?;
         let mut clauses = Vec::new();
         loop {
             let at = self.place();
+            if self.peek().is("SHOW") || self.is_about_transactions() {
+                clauses.extend(self.command_clauses()?.into_iter().map(|kind| Clause { kind, at }));
+                continue;
+            }
             match self.clause()? {
                 Some(kind) => clauses.push(Clause { kind, at }),
                 None if clauses.is_empty() => return Err(self.expected("a clause, such as MATCH, CREATE or RETURN")),
@@ -51,9 +39,19 @@ impl Parser<'_> {
             let list = self.expression()?;
             self.expect("AS")?;
             ClauseKind::Unwind(list, self.name()?)
+        } else if self.eat("FOR") {
+            let variable = self.name()?;
+            self.expect("IN")?;
+            ClauseKind::Unwind(self.expression()?, variable)
+        } else if self.eat("LET") {
+            ClauseKind::Let(self.several(Self::definition)?)
+        } else if self.eat("FILTER") {
+            self.eat("WHERE");
+            ClauseKind::Filter(self.expression()?)
         } else if self.eat("WITH") {
             let mut projection = self.projection()?;
             projection.filter = self.filter()?;
+            projection.modifiers_aggregate |= self.has_aggregate;
             ClauseKind::With(projection)
         } else if self.eat("RETURN") {
             ClauseKind::Return(self.projection()?)
@@ -64,10 +62,16 @@ impl Parser<'_> {
         } else if self.peek().is("ORDER") && self.ahead(1).is("BY")
             || ["SKIP", "OFFSET", "LIMIT"].iter().any(|word| self.peek().is(word))
         {
-            ClauseKind::With(self.with_modifiers(false, true, Vec::new())?)
+            ClauseKind::With(Box::new(self.modifiers()?))
         } else {
             return self.update();
         }))
+    }
+
+    fn definition(&mut self) -> Result<(Name, Expr)> {
+        let variable = self.name()?;
+        self.expect("=")?;
+        Ok((variable, self.expression()?))
     }
 
     fn load_csv(&mut self) -> Result<ClauseKind> {
@@ -90,7 +94,7 @@ impl Parser<'_> {
     }
 
     pub(super) fn match_clause(&mut self, is_optional: bool) -> Result<ClauseKind> {
-        let patterns = self.several(Self::pattern)?;
+        let patterns = self.patterns_to_match()?;
         self.hints()?;
         let mut search = self.behind("SEARCH", Self::search)?;
         let filter = self.filter()?;
@@ -248,57 +252,6 @@ impl Parser<'_> {
         Ok(Some(Assignment::Labels { target, labels, adds }))
     }
 
-    pub(super) fn projection(&mut self) -> Result<Box<Projection>> {
-        let is_distinct = self.eat("DISTINCT");
-        let has_star = self.eat("*");
-        let mut items = match !has_star || self.eat(",") {
-            true => self.several(Self::item)?,
-            false => Vec::new(),
-        };
-        if !has_star {
-            name_map_projections(&mut items);
-        }
-        self.with_modifiers(is_distinct, has_star, items)
-    }
-
-    fn with_modifiers(&mut self, is_distinct: bool, has_star: bool, items: Vec<Item>) -> Result<Box<Projection>> {
-        let order = self.behind("ORDER BY", |this| this.several(Self::sort_item))?;
-        let skips = self.eat("SKIP") || self.eat("OFFSET");
-        Ok(Box::new(Projection {
-            is_distinct,
-            has_star,
-            items,
-            order: order.unwrap_or_default(),
-            skip: skips.then(|| self.expression()).transpose()?,
-            limit: self.behind("LIMIT", Self::expression)?,
-            filter: None,
-        }))
-    }
-
-    fn item(&mut self) -> Result<Item> {
-        let start = self.peek().offset;
-        self.has_aggregate = false;
-        let value = self.expression()?;
-        let last = self.token(self.position - 1);
-        let name = match (self.behind("AS", Self::name)?, &*value.kind) {
-            (Some(alias), _) => Some(alias.text),
-            (None, ExprKind::Variable(name)) => Some(name.clone()),
-            (None, _) => None,
-        };
-        Ok(Item {
-            value,
-            is_named: name.is_some(),
-            name: name.unwrap_or_else(|| self.text[start..last.offset + last.text.len()].to_owned()),
-            aggregates: self.has_aggregate,
-        })
-    }
-
-    fn sort_item(&mut self) -> Result<(Expr, bool)> {
-        let key = self.expression()?;
-        let ascends = self.eat("ASC") || self.eat("ASCENDING");
-        Ok((key, !ascends && (self.eat("DESC") || self.eat("DESCENDING"))))
-    }
-
     fn call(&mut self, is_optional: bool) -> Result<ClauseKind> {
         let imports = if self.eat("( * )") {
             Imports::All
@@ -320,43 +273,6 @@ impl Parser<'_> {
         })
     }
 
-    fn batches(&mut self) -> Result<Box<Batches>> {
-        let has_count = !(self.peek().is("TRANSACTIONS") || self.peek().is("CONCURRENT"));
-        let concurrency = has_count.then(|| self.expression()).transpose()?;
-        let is_concurrent = self.eat("CONCURRENT");
-        if has_count && !is_concurrent {
-            return Err(self.expected("CONCURRENT"));
-        }
-        self.expect("TRANSACTIONS")?;
-        let (mut rows, mut on_error, mut status) = (None, OnError::Fail, None);
-        loop {
-            if self.eat("OF") {
-                rows = Some(self.expression()?);
-                if !self.eat("ROW") {
-                    self.expect("ROWS")?;
-                }
-            } else if self.eat("ON ERROR") {
-                let choices = [
-                    ("FAIL", OnError::Fail),
-                    ("CONTINUE", OnError::Continue),
-                    ("BREAK", OnError::Break),
-                ];
-                let chosen = choices.into_iter().find(|(word, _)| self.eat(word));
-                on_error = chosen.ok_or_else(|| self.expected("FAIL, CONTINUE or BREAK"))?.1;
-            } else if self.eat("REPORT STATUS AS") {
-                status = Some(self.name()?);
-            } else {
-                return Ok(Box::new(Batches {
-                    is_concurrent,
-                    concurrency,
-                    rows,
-                    on_error,
-                    status,
-                }));
-            }
-        }
-    }
-
     fn procedure_call(&mut self, is_optional: bool) -> Result<ClauseKind> {
         let procedure = self.dotted_name()?;
         let arguments = self.behind("(", |this| this.until(")", Self::expression))?;
@@ -375,20 +291,6 @@ impl Parser<'_> {
             yields,
             filter,
         })))
-    }
-}
-
-/// Names each map projection after its variable. It keeps its text as its name if another item wants the same name.
-fn name_map_projections(items: &mut [Item]) {
-    let mut uses = BTreeMap::<String, usize>::new();
-    for item in items.iter() {
-        let wanted = item.projected_variable().unwrap_or(&item.name);
-        *uses.entry(wanted.to_owned()).or_default() += 1;
-    }
-    for item in items {
-        if let Some(variable) = item.projected_variable().filter(|variable| uses[*variable] == 1) {
-            item.name = variable.to_owned();
-        }
     }
 }
 

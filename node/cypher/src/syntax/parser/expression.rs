@@ -147,10 +147,13 @@ impl Parser<'_> {
             let form = self.normal_form().unwrap_or("NFC");
             self.expect("NORMALIZED")?;
             ExprKind::IsNormalized(left, form)
-        } else if is_negated {
-            return Err(self.expected("NULL, NORMALIZED, or :: and a type"));
         } else {
-            ExprKind::HasLabels(left, self.static_labels()?)
+            // A label may have the name LABELED.
+            let next = self.ahead(1);
+            if matches!(next.text, "!" | "%" | "(" | "$") || (next.is_name() && !self.can_follow_expression(1)) {
+                self.eat("LABELED");
+            }
+            self.label_test(left)?
         };
         Ok(if is_negated { ExprKind::Not(kind.at(at)) } else { kind })
     }
@@ -200,7 +203,7 @@ impl Parser<'_> {
             } else if self.eat("[") {
                 self.index(left)?.at(at)
             } else if !self.ahead(1).is(":") && self.eat(":") {
-                ExprKind::HasLabels(left, self.static_labels()?).at(at)
+                self.label_test(left)?.at(at)
             } else {
                 return Ok(left);
             };

@@ -2,25 +2,34 @@
 
 mod administration;
 mod atom;
+mod batches;
 mod case;
 mod clause;
 mod expression;
 mod pattern;
 mod privileges;
+mod projection;
+mod query;
 mod schema;
 mod show;
 mod transactions;
 mod value_type;
 
 use super::lexer::{Kind, Token};
-use super::tree::{DynamicLabels, Expr, Mode, Name, Place, Statement};
+use super::tree::{DynamicLabels, Expr, Mode, Name, Place, Preamble, Statement};
 use crate::command::Command;
-use crate::error::{Error, Result, quoted};
+use crate::error::{Error, ErrorKind, Result, quoted};
+use crate::language::Language;
 
 /// Binder and evaluator recurse as deep as the tree is.
 const MAX_DEPTH: usize = 100;
 /// What a subquery counts for: its frames are larger than those of an expression.
 const DEPTH_OF_A_QUERY: usize = 4;
+
+/// These words can follow an expression. No word is reserved, so they tell a name such as `all` from a keyword.
+const AFTER_EXPRESSION: &str = "AND,AS,ASC,ASCENDING,CALL,CONTAINS,CREATE,DELETE,DESC,DESCENDING,DETACH,ELSE,END,\
+    ENDS WITH,FILTER,FINISH,FOR,FOREACH,GROUP BY,IN,INSERT,IS,LET,LIMIT,LOAD CSV,MATCH,MERGE,NEXT,NODETACH,OFFSET,ON,\
+    OPTIONAL,OR,ORDER BY,REMOVE,RETURN,SEARCH,SET,SKIP,STARTS WITH,THEN,UNION,UNWIND,WHEN,WHERE,WITH,XOR";
 
 pub struct Parser<'a> {
     text: &'a str,
@@ -35,6 +44,11 @@ pub struct Parser<'a> {
     dynamic_labels: Vec<DynamicLabels>,
     /// The database that the `USE` clauses so far have named.
     database: Option<String>,
+    language: Option<Language>,
+    /// The position of the statement's first clause.
+    first_clause: usize,
+    /// The text so far has used `all` as a name.
+    has_name_all: bool,
 }
 
 impl<'a> Parser<'a> {
@@ -48,12 +62,15 @@ impl<'a> Parser<'a> {
             ends_at_bar: false,
             dynamic_labels: Vec::new(),
             database: None,
+            language: None,
+            first_clause: 0,
+            has_name_all: false,
         }
     }
 
     /// Parses what may stand before `USE`.
-    fn mode(&mut self) -> Mode {
-        self.options();
+    fn mode(&mut self) -> Result<Mode> {
+        self.options()?;
         let mode = if self.eat("EXPLAIN") {
             Mode::Explain
         } else if self.eat("PROFILE") {
@@ -61,19 +78,19 @@ impl<'a> Parser<'a> {
         } else {
             Mode::Run
         };
-        self.options();
-        mode
+        self.options()?;
+        Ok(mode)
     }
 
     pub fn leading_database(mut self) -> Option<String> {
-        self.mode();
+        self.mode().ok()?;
         self.behind("USE", Self::used_name).ok()?
     }
 
-    /// Also returns the database that the `USE` clauses name.
-    pub fn statement(mut self) -> Result<(Statement, Option<String>)> {
-        let mode = self.mode();
+    pub fn statement(mut self) -> Result<(Statement, Preamble)> {
+        let mode = self.mode()?;
         self.use_clause()?;
+        self.first_clause = self.position;
         let command = match self.administration_command()? {
             Some(command) => Some(Command::Administration(command)),
             None => {
@@ -91,13 +108,14 @@ impl<'a> Parser<'a> {
             }
             Some(command) if mode == Mode::Explain => Statement::ExplainedCommand(command),
             Some(command) => Statement::Command(command),
-            None if self.is_about_transactions() => Statement::Query(mode, self.transaction_commands()?),
-            None if self.eat("SHOW") => Statement::Query(mode, self.show()?),
             None => Statement::Query(mode, self.query()?),
         };
         let is_ended = self.eat(";");
         match self.peek().kind {
-            Kind::End => Ok((statement, self.database)),
+            Kind::End => {
+                let Parser { language, database, .. } = self;
+                Ok((statement, Preamble { language, database }))
+            }
             _ if is_ended => Err(self.expected("the end: send one statement at a time")),
             _ => Err(self.expected("a clause or the end")),
         }
@@ -112,13 +130,31 @@ impl<'a> Parser<'a> {
     }
 
     /// Tools name a version of the language, or options of Neo4j's planner.
-    fn options(&mut self) {
-        if self.eat("CYPHER") {
-            self.position += usize::from(matches!(self.peek().kind, Kind::Integer | Kind::Float));
+    fn options(&mut self) -> Result<()> {
+        while self.eat("CYPHER") {
+            if matches!(self.peek().kind, Kind::Integer | Kind::Float) {
+                let number = self.take();
+                let refusal = |reason| {
+                    ErrorKind::Argument
+                        .error(format!("InvalidVersion: {reason}"))
+                        .at(number.offset)
+                };
+                let language = number.text.parse().map_err(refusal)?;
+                if *self.language.get_or_insert(language) != language {
+                    return Err(refusal("a statement can name only one version of Cypher"));
+                }
+            }
             while self.peek().is_name() && self.ahead(1).is("=") {
                 self.position += 3;
             }
         }
+        Ok(())
+    }
+
+    /// Returns whether the token so many steps ahead begins words that can follow an expression.
+    fn can_follow_expression(&self, steps: usize) -> bool {
+        let are_next = |words: &str| words.split(' ').zip(steps..).all(|(word, at)| self.ahead(at).is(word));
+        AFTER_EXPRESSION.split(',').any(are_next)
     }
 
     fn token(&self, position: usize) -> Token<'a> {
@@ -183,6 +219,7 @@ impl<'a> Parser<'a> {
             _ => return Err(self.expected("a name")),
         };
         self.position += 1;
+        self.has_name_all |= text.eq_ignore_ascii_case("all");
         let at = Place(offset);
         Ok(Name { text, at })
     }

@@ -3,16 +3,48 @@
 use std::mem;
 
 use super::{DEPTH_OF_A_QUERY, Parser};
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::syntax::lexer::{self, Kind};
 use crate::syntax::tree::{
-    Direction, DynamicLabels, EdgePattern, Element, Labels, Length, MixedLabels, Name, Pattern, Selector, Shortest,
+    Direction, DynamicLabels, EdgePattern, Element, Expr, ExprKind, Labels, Length, MixedLabels, Name, PathMode,
+    Pattern, Selector, Shortest,
 };
 
+const PATH_MODES: [(&str, PathMode); 3] = [
+    ("WALK", PathMode::Walk),
+    ("TRAIL", PathMode::Trail),
+    ("ACYCLIC", PathMode::Acyclic),
+];
+
 impl Parser<'_> {
+    /// Parses the match mode and the patterns of a MATCH.
+    pub(super) fn patterns_to_match(&mut self) -> Result<Vec<Pattern>> {
+        let is_repeatable = self.eat_one_of(&[
+            "REPEATABLE ELEMENTS",
+            "REPEATABLE ELEMENT BINDINGS",
+            "REPEATABLE ELEMENT",
+        ]);
+        if !is_repeatable {
+            self.eat_one_of(&[
+                "DIFFERENT RELATIONSHIPS",
+                "DIFFERENT RELATIONSHIP BINDINGS",
+                "DIFFERENT RELATIONSHIP",
+            ]);
+        }
+        let mut patterns = self.several(Self::pattern)?;
+        for pattern in &mut patterns {
+            if is_repeatable {
+                allow_repeated_edges(pattern)?;
+            } else if pattern.mode == Some(PathMode::Walk) {
+                pattern.mode = Some(PathMode::Trail);
+            }
+        }
+        Ok(patterns)
+    }
+
     pub(super) fn pattern(&mut self) -> Result<Pattern> {
         let name = self.path_name()?;
-        let selector = self.selector()?;
+        let (selector, mode) = self.path_prefix()?;
         let shortest = if self.eat("shortestPath (") {
             Some(Shortest::One)
         } else {
@@ -29,6 +61,7 @@ impl Parser<'_> {
             name: name.or(path.name),
             shortest,
             selector,
+            mode,
             ..path
         })
     }
@@ -39,34 +72,48 @@ impl Parser<'_> {
         Ok(name)
     }
 
-    pub(super) fn begins_selector(&self) -> bool {
+    /// Returns whether a match mode, a selector or a path mode comes next.
+    pub(super) fn begins_prefix(&self) -> bool {
+        let others = ["REPEATABLE", "DIFFERENT"].into_iter();
+        self.begins_selector()
+            || others
+                .chain(PATH_MODES.map(|(word, _)| word))
+                .any(|word| self.peek().is(word))
+    }
+
+    fn begins_selector(&self) -> bool {
         ["ALL", "ANY", "SHORTEST"].iter().any(|word| self.peek().is(word))
     }
 
-    fn selector(&mut self) -> Result<Option<Selector>> {
-        if !self.begins_selector() {
-            return Ok(None);
-        }
-        let keyword = self.take();
-        let is_shortest = !keyword.is("SHORTEST") && self.eat("SHORTEST");
-        let count = if is_shortest || keyword.is("ALL") {
-            None
+    /// Parses words such as `SHORTEST 2 ACYCLIC PATHS`.
+    fn path_prefix(&mut self) -> Result<(Option<Selector<Expr>>, Option<PathMode>)> {
+        let keyword = self.begins_selector().then(|| self.take());
+        let is = |word| keyword.is_some_and(|keyword| keyword.is(word));
+        let is_shortest = (is("ALL") || is("ANY")) && self.eat("SHORTEST");
+        let takes_count = is("SHORTEST") || (is("ANY") && !is_shortest);
+        let has_count = takes_count && (self.peek().kind == Kind::Integer || self.peek().is("$"));
+        let count = if has_count {
+            self.atom()?
         } else {
-            self.bound()?
+            ExprKind::Literal(1.into()).at(self.place())
         };
-        let _ = self.eat("PATH") || self.eat("PATHS");
-        let of_groups = keyword.is("ALL") || (keyword.is("SHORTEST") && (self.eat("GROUP") || self.eat("GROUPS")));
-        if count == Some(0) || (keyword.is("SHORTEST") && count.is_none() && !of_groups) {
+        let mode = PATH_MODES
+            .into_iter()
+            .find_map(|(word, mode)| self.eat(word).then_some(mode));
+        if keyword.is_some() || mode.is_some() {
+            self.eat_one_of(&["PATH", "PATHS"]);
+        }
+        let of_groups = is("ALL") || (is("SHORTEST") && self.eat_one_of(&["GROUP", "GROUPS"]));
+        if *count.kind == ExprKind::Literal(0.into()) || (is("SHORTEST") && !has_count && !of_groups) {
             return Err(self.error(
                 "UnexpectedSyntax",
                 "a selector needs a count of at least 1, as in SHORTEST 1",
             ));
         }
-        let selector = Selector {
-            count: count.unwrap_or(1),
-            of_groups,
-        };
-        Ok((is_shortest || !keyword.is("ALL")).then_some(selector))
+        Ok((
+            (is_shortest || takes_count).then_some(Selector { count, of_groups }),
+            mode,
+        ))
     }
 
     /// Parses nodes, edges and quantified path patterns. It adds the nodes that the text omits beside the latter.
@@ -91,6 +138,7 @@ impl Parser<'_> {
                     name: None,
                     shortest: None,
                     selector: None,
+                    mode: None,
                     filter: None,
                     start,
                     hops,
@@ -279,15 +327,15 @@ impl Parser<'_> {
     }
 
     /// Parses the labels of a condition.
-    pub(super) fn static_labels(&mut self) -> Result<Labels> {
+    pub(super) fn label_test(&mut self, subject: Expr) -> Result<ExprKind> {
         let before = self.dynamic_labels.len();
         let labels = self.labels()?;
-        if self.dynamic_labels.len() > before {
-            let message =
-                "a dynamic label is allowed only in a pattern, in SET and in REMOVE: write `$label IN labels(n)`";
-            return Err(self.error("UnexpectedSyntax", message));
-        }
-        Ok(labels)
+        let dynamic_labels = self.dynamic_labels.split_off(before);
+        Ok(if dynamic_labels.is_empty() {
+            ExprKind::HasLabels(subject, labels)
+        } else {
+            ExprKind::HasDynamicLabels(subject, MixedLabels { labels, dynamic_labels })
+        })
     }
 
     /// In `[x IN list WHERE x:A|B | x.name]`, only the last bar ends the condition.
@@ -346,6 +394,23 @@ impl Parser<'_> {
             Ok(Labels::Name(self.name()?.text))
         }
     }
+}
+
+fn allow_repeated_edges(pattern: &mut Pattern) -> Result<()> {
+    if *pattern.mode.get_or_insert(PathMode::Walk) != PathMode::Walk || pattern.shortest.is_some() {
+        let message = "REPEATABLE ELEMENTS cannot be used with TRAIL, ACYCLIC or shortestPath()";
+        return Err(Error::syntax(pattern.start.at.0, "InvalidClauseComposition", message));
+    }
+    for (edge, _) in &mut pattern.hops {
+        if edge.length.is_some_and(|length| length.max == usize::MAX) {
+            let message = "REPEATABLE ELEMENTS needs an upper bound on each quantifier, as in {1,5}";
+            return Err(Error::syntax(edge.element.at.0, "InvalidRelationshipPattern", message));
+        }
+        if let Some(repeated) = &mut edge.repeated {
+            allow_repeated_edges(repeated)?;
+        }
+    }
+    Ok(())
 }
 
 fn joined(mut parts: Vec<Labels>, join: fn(Vec<Labels>) -> Labels) -> Labels {

@@ -1,4 +1,4 @@
-//! SHOW is a call of a procedure, a WITH for what it yields, and a RETURN.
+//! SHOW is a call of a procedure, a WITH for what it yields, and a RETURN unless other clauses follow.
 
 use kotoba_graph::value::Value;
 
@@ -7,7 +7,8 @@ use crate::builtin::Builtin;
 use crate::command::Argument;
 use crate::error::Result;
 use crate::syntax::tree::{
-    Arithmetic, Call, Clause, ClauseKind, Expr, ExprKind, Item, Logic, Name, Place, Projection, Query, Test, Yields,
+    Arithmetic, Call, Clause, ClauseKind, Expr, ExprKind, Imports, Item, Logic, Name, Place, Projection, Query, Test,
+    Yields,
 };
 
 const SHOWN: [(&[&str], &str); 8] = [
@@ -46,18 +47,80 @@ const MAX_LISTED_TOKENS: usize = 256;
 
 type ShownAccess = (&'static str, Vec<Expr>, Vec<&'static str>);
 
+/// A command up to its YIELD.
+struct Listing {
+    builtin: &'static Builtin,
+    arguments: Vec<Expr>,
+    /// A listing has either arguments or filters.
+    filters: Vec<Expr>,
+    /// The result has these columns without YIELD.
+    shown: Vec<&'static str>,
+}
+
+impl Listing {
+    /// Returns the call that yields all outputs.
+    fn into_call(self, at: Place) -> Box<Call> {
+        let name = |text: &str| Name {
+            text: text.to_owned(),
+            at,
+        };
+        Box::new(Call {
+            is_optional: false,
+            procedure: name(self.builtin.name),
+            arguments: Some(self.arguments),
+            yields: Yields::Named(self.builtin.output_names().map(|output| (name(output), None)).collect()),
+            filter: (!self.filters.is_empty()).then(|| ExprKind::Logic(Logic::And, self.filters).at(at)),
+        })
+    }
+}
+
 impl Parser<'_> {
-    pub(super) fn show(&mut self) -> Result<Query> {
+    /// Parses a `SHOW` or a `TERMINATE`.
+    pub(super) fn command_clauses(&mut self) -> Result<Vec<ClauseKind>> {
+        let is_first = self.position == self.first_clause;
+        let at = self.place();
+        let listing = if !self.is_about_transactions() {
+            self.expect("SHOW")?;
+            self.listing()?
+        } else if is_first {
+            return self.transaction_commands();
+        } else {
+            let (builtin, arguments) = self.transaction_call()?;
+            Listing {
+                builtin,
+                arguments,
+                filters: Vec::new(),
+                shown: Vec::new(),
+            }
+        };
+        if is_first {
+            self.first_outputs(listing, at)
+        } else {
+            self.later_outputs(listing, at)
+        }
+    }
+
+    fn listing(&mut self) -> Result<Listing> {
         let at = self.place();
         self.eat("ALL");
         let contains = |(word, column): &(&str, &str)| {
             let word = ExprKind::Literal(Value::from(*word)).at(at);
             ExprKind::Test(Test::Contains, variable(column, at), word).at(at)
         };
-        let mut filters = Vec::from_iter(FILTERS.iter().filter(|(word, _)| self.eat(word)).map(contains));
+        let mut words = Vec::from_iter(FILTERS.iter().filter(|(word, _)| self.eat(word)));
+        // In Cypher 5, the types of unique constraints lack this word.
+        if words.iter().any(|(word, _)| word.starts_with("UNIQUE")) {
+            words.retain(|(word, _)| *word != "PROPERTY");
+        }
+        let mut filters = Vec::from_iter(words.into_iter().map(contains));
         if let Some((procedure, arguments, shown)) = self.shown_access(at)? {
             let builtin = Builtin::procedure(procedure).expect("the procedure is built in");
-            return self.show_outputs(at, builtin, arguments, filters, shown);
+            return Ok(Listing {
+                builtin,
+                arguments,
+                filters,
+                shown,
+            });
         }
         if self.eat("HOME") {
             filters.push(variable("home", at));
@@ -94,7 +157,12 @@ impl Parser<'_> {
             _ => builtin.outputs.len(),
         };
         let shown = builtin.output_names().take(default_count).collect();
-        self.show_outputs(at, builtin, arguments, filters, shown)
+        Ok(Listing {
+            builtin,
+            arguments,
+            filters,
+            shown,
+        })
     }
 
     /// Parses what SHOW lists of roles or privileges. Returns the procedure, its arguments, and the columns without YIELD.
@@ -161,53 +229,56 @@ impl Parser<'_> {
         )))
     }
 
-    /// Parses YIELD, WHERE and RETURN. Without YIELD, the result has the columns `shown`.
-    fn show_outputs(
-        &mut self,
-        at: Place,
-        builtin: &'static Builtin,
-        arguments: Vec<Expr>,
-        filters: Vec<Expr>,
-        shown: Vec<&str>,
-    ) -> Result<Query> {
-        let name = |text: &str| Name {
-            text: text.to_owned(),
-            at,
-        };
-        let call = Call {
+    /// Parses the YIELD of a command that follows other clauses. It adds its columns to their variables.
+    fn later_outputs(&mut self, listing: Listing, at: Place) -> Result<Vec<ClauseKind>> {
+        self.expect("YIELD")?;
+        let named = self.several(|this| Ok((this.name()?, this.behind("AS", Self::name)?)))?;
+        let mut modifiers = Box::new(self.modifiers()?);
+        modifiers.filter = self.filter()?;
+        let mut call = listing.into_call(at);
+        if call.filter.is_none() {
+            call.yields = Yields::Named(named);
+            return Ok(vec![ClauseKind::Call(call), ClauseKind::With(modifiers)]);
+        }
+        // The filter may need outputs that are not yielded. A subquery hides those.
+        let mut returned = columns(named.iter().map(|(output, _)| output.text.as_str()), at);
+        for (item, (output, alias)) in returned.items.iter_mut().zip(named) {
+            item.name = alias.unwrap_or(output).text;
+        }
+        let clauses = [ClauseKind::Call(call), ClauseKind::Return(returned)];
+        let subquery = ClauseKind::Subquery {
             is_optional: false,
-            procedure: name(builtin.name),
-            arguments: Some(arguments),
-            yields: Yields::Named(builtin.output_names().map(|output| (name(output), None)).collect()),
-            filter: (!filters.is_empty()).then(|| ExprKind::Logic(Logic::And, filters).at(at)),
+            imports: Imports::Named(Vec::new()),
+            query: Query::Clauses(clauses.map(|kind| Clause { kind, at }).into()),
+            batches: None,
         };
+        Ok(vec![subquery, ClauseKind::With(modifiers)])
+    }
+
+    /// Parses the YIELD, WHERE and RETURN of a command that begins its statement.
+    fn first_outputs(&mut self, listing: Listing, at: Place) -> Result<Vec<ClauseKind>> {
         let mut yielded = self
             .behind("YIELD", Self::projection)?
-            .unwrap_or_else(|| columns(shown.into_iter(), at));
+            .unwrap_or_else(|| columns(listing.shown.iter().copied(), at));
         yielded.filter = self.filter()?;
-        let all = builtin
+        let all = listing
+            .builtin
             .output_names()
             .map(|output| -> &str { output })
             .filter(|_| yielded.has_star);
         let all = columns(all.chain(yielded.items.iter().map(|item| item.name.as_str())), at);
         let returned = match self.behind("RETURN", Self::projection)? {
             // Here a star keeps the order of the yielded columns.
-            Some(returned) if returned.has_star && returned.items.is_empty() => Box::new(Projection {
+            Some(returned) if returned.has_star && returned.items.is_empty() => Some(Box::new(Projection {
                 has_star: false,
                 items: all.items,
                 ..*returned
-            }),
-            returned => returned.unwrap_or(all),
+            })),
+            returned => returned.or(self.is_at_end().then_some(all)),
         };
-        let clauses = [
-            ClauseKind::Call(Box::new(call)),
-            ClauseKind::With(yielded),
-            ClauseKind::Return(returned),
-        ];
-        Ok(Query {
-            parts: vec![clauses.map(|kind| Clause { kind, at }).into()],
-            is_distinct: false,
-        })
+        let mut clauses = vec![ClauseKind::Call(listing.into_call(at)), ClauseKind::With(yielded)];
+        clauses.extend(returned.map(ClauseKind::Return));
+        Ok(clauses)
     }
 
     /// Parses the name of a database, and returns the condition that a row has this name or alias.
@@ -233,12 +304,7 @@ pub(super) fn columns<'n>(names: impl Iterator<Item = &'n str>, at: Place) -> Bo
         aggregates: false,
     };
     Box::new(Projection {
-        is_distinct: false,
-        has_star: false,
         items: names.map(item).collect(),
-        order: Vec::new(),
-        skip: None,
-        limit: None,
-        filter: None,
+        ..Projection::default()
     })
 }

@@ -5,7 +5,7 @@ use super::show::columns;
 use crate::builtin::Builtin;
 use crate::error::Result;
 use crate::syntax::lexer::Kind;
-use crate::syntax::tree::{Call, Clause, ClauseKind, Expr, ExprKind, Name, Query, Yields};
+use crate::syntax::tree::{Call, ClauseKind, Expr, ExprKind, Name, Yields};
 
 /// Without YIELD, only the first columns are returned.
 const DEFAULT_COLUMNS: usize = 10;
@@ -18,25 +18,21 @@ impl Parser<'_> {
             && (self.ahead(1).is("TRANSACTIONS") || self.ahead(1).is("TRANSACTION"))
     }
 
-    pub(super) fn transaction_commands(&mut self) -> Result<Query> {
+    pub(super) fn transaction_commands(&mut self) -> Result<Vec<ClauseKind>> {
         let at = self.place();
         let (mut clauses, mut names) = (Vec::new(), Vec::new());
         while self.is_about_transactions() && clauses.len() < 2 * MAX_COMMANDS {
             clauses.extend(self.transaction_command(&mut names)?);
         }
         let all = columns(names.iter().map(String::as_str), at);
-        clauses.push(ClauseKind::Return(
-            self.behind("RETURN", Self::projection)?.unwrap_or(all),
-        ));
-        Ok(Query {
-            parts: vec![clauses.into_iter().map(|kind| Clause { kind, at }).collect()],
-            is_distinct: false,
-        })
+        if self.is_at_end() {
+            clauses.push(ClauseKind::Return(all));
+        }
+        Ok(clauses)
     }
 
-    /// Adds the columns that the command yields to `names`.
-    fn transaction_command(&mut self, names: &mut Vec<String>) -> Result<[ClauseKind; 2]> {
-        let at = self.place();
+    /// Parses a command up to its YIELD, and returns its procedure and the arguments.
+    pub(super) fn transaction_call(&mut self) -> Result<(&'static Builtin, Vec<Expr>)> {
         let shows = self.take().is("SHOW");
         self.take();
         let procedure = if shows {
@@ -44,10 +40,24 @@ impl Parser<'_> {
         } else {
             "kotoba.terminateTransactions"
         };
+        let arguments = if shows && self.is_after_ids() {
+            Vec::new()
+        } else {
+            vec![self.transaction_ids()?]
+        };
+        Ok((
+            Builtin::procedure(procedure).expect("the procedure is built in"),
+            arguments,
+        ))
+    }
+
+    /// Adds the columns that the command yields to `names`.
+    fn transaction_command(&mut self, names: &mut Vec<String>) -> Result<[ClauseKind; 2]> {
+        let at = self.place();
+        let (procedure, arguments) = self.transaction_call()?;
         let outputs = Vec::from_iter(
-            Builtin::procedure(procedure)
-                .into_iter()
-                .flat_map(Builtin::output_names)
+            procedure
+                .output_names()
                 .filter(|output| !names.iter().any(|name| name == output)),
         );
         let name = |text: &str| Name {
@@ -56,12 +66,8 @@ impl Parser<'_> {
         };
         let call = Call {
             is_optional: false,
-            procedure: name(procedure),
-            arguments: Some(if shows && self.is_after_ids() {
-                Vec::new()
-            } else {
-                vec![self.transaction_ids()?]
-            }),
+            procedure: name(procedure.name),
+            arguments: Some(arguments),
             yields: Yields::Named(outputs.iter().map(|output| (name(output), None)).collect()),
             filter: None,
         };
@@ -78,11 +84,12 @@ impl Parser<'_> {
         Ok([ClauseKind::Call(Box::new(call)), ClauseKind::With(yielded)])
     }
 
+    pub(super) fn is_at_end(&self) -> bool {
+        self.peek().kind == Kind::End || self.peek().is(";")
+    }
+
     pub(super) fn is_after_ids(&self) -> bool {
-        self.peek().kind == Kind::End
-            || ["YIELD", "WHERE", "RETURN", ";"]
-                .iter()
-                .any(|word| self.peek().is(word))
+        self.is_at_end() || ["YIELD", "WHERE", "RETURN"].iter().any(|word| self.peek().is(word))
     }
 
     pub(super) fn transaction_ids(&mut self) -> Result<Expr> {

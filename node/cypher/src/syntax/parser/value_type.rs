@@ -1,11 +1,14 @@
 //! The names of types, as in `IS :: LIST<INTEGER NOT NULL>`.
 
+use kotoba_graph::value::CoordinateType;
+
 use super::Parser;
 use crate::datum::{BaseType, ValueType};
 use crate::error::Result;
+use crate::syntax::lexer::Kind;
 
 /// Each spelling comes with the usual name of its type. A spelling stands before those that are its beginning.
-const SCALARS: [(&str, &str); 23] = [
+const SCALARS: [(&str, &str); 26] = [
     ("BOOLEAN", "BOOLEAN"),
     ("BOOL", "BOOLEAN"),
     ("STRING", "STRING"),
@@ -13,7 +16,10 @@ const SCALARS: [(&str, &str); 23] = [
     ("INTEGER", "INTEGER"),
     ("INT", "INTEGER"),
     ("SIGNED INTEGER", "INTEGER"),
+    ("INTEGER64", "INTEGER"),
+    ("INT64", "INTEGER"),
     ("FLOAT", "FLOAT"),
+    ("FLOAT64", "FLOAT"),
     ("DATE", "DATE"),
     ("LOCAL TIME", "LOCAL TIME"),
     ("TIME WITHOUT TIME ZONE", "LOCAL TIME"),
@@ -80,6 +86,12 @@ impl Parser<'_> {
         if let Some((_, name)) = SCALARS.iter().find(|(words, _)| self.eat(words)) {
             return Ok(nullable(BaseType::named(name)));
         }
+        if self.eat("UUID") {
+            return Ok(nullable([BaseType::Uuid]));
+        }
+        if self.eat("VECTOR") {
+            return Ok(nullable([self.vector_type()?]));
+        }
         let is_any = self.eat("ANY");
         if let Some((_, base)) = OTHERS.into_iter().find(|(words, _)| self.eat(words)) {
             return Ok(nullable([base]));
@@ -97,6 +109,42 @@ impl Parser<'_> {
         } else {
             Err(self.expected("a type, such as INTEGER or LIST<STRING>"))
         }
+    }
+
+    /// Parses `<FLOAT32>(3)` or `(3, FLOAT32)`. Each part is optional.
+    fn vector_type(&mut self) -> Result<BaseType> {
+        let mut coordinates = self.behind("<", Self::coordinate_type)?;
+        if coordinates.is_some() {
+            self.expect(">")?;
+        }
+        let mut dimensions = None;
+        if self.eat("(") {
+            let number = self
+                .peek()
+                .text
+                .parse()
+                .ok()
+                .filter(|_| self.peek().kind == Kind::Integer);
+            dimensions = Some(number.ok_or_else(|| self.expected("the number of dimensions"))?);
+            self.take();
+            if coordinates.is_none() {
+                coordinates = self.behind(",", Self::coordinate_type)?;
+            }
+            self.expect(")")?;
+        }
+        Ok(BaseType::Vector(coordinates, dimensions))
+    }
+
+    pub(super) fn coordinate_type(&mut self) -> Result<CoordinateType> {
+        if self.ahead(1).is("INTEGER") {
+            self.eat("SIGNED");
+        }
+        let named = CoordinateType::named(self.peek().text);
+        let named =
+            named.ok_or_else(|| self.expected("INTEGER8, INTEGER16, INTEGER32, INTEGER64, FLOAT32 or FLOAT64"))?;
+        self.take();
+        self.eat_one_of(&["NOT NULL", "!"]);
+        Ok(named)
     }
 
     fn inner_type(&mut self) -> Result<ValueType> {

@@ -3,7 +3,7 @@
 use std::mem;
 use std::time::Duration;
 
-use kotoba_cypher::{BatchOutcome, Changes};
+use kotoba_cypher::{BatchOutcome, Changes, OnFailure};
 use kotoba_graph::id::EntityId;
 use kotoba_graph::schema::Schema;
 use kotoba_state::ids::Timestamp;
@@ -11,7 +11,7 @@ use kotoba_state::meta::{LEVEL_OF_FENCED_DROPS, LEVEL_OF_LARGE_TRANSACTIONS};
 use kotoba_transaction::completion::run_to_completion;
 use kotoba_transaction::lock::{LockSet, Locks};
 use kotoba_transaction::{CommitError, Durability, Writes};
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::{Attempt, SHORT_BYTES, over_time};
 use crate::admission::{COPIES, on_own_thread};
@@ -20,6 +20,8 @@ use crate::operations::{Commit, LAST_PAUSE, to_write};
 
 /// An older transaction is renewed before its commit, which takes one more round.
 const RENEW_AFTER: Duration = Duration::from_secs(5);
+/// Even a free lock takes a round trip, so a batch waits this long for its locks, however short its time for retries is.
+const LEAST_LOCK_WAIT: Duration = Duration::from_secs(1);
 
 /// A commit has failed.
 pub struct Lost {
@@ -77,15 +79,29 @@ impl Attempt {
     pub(super) async fn commit_batch(
         &mut self,
         changes: Changes,
-        survives_failure: bool,
+        on_failure: OnFailure,
     ) -> Result<BatchOutcome, Failure> {
+        let out_of_time = || {
+            let message =
+                "other transactions have changed or locked the batch's data for all the time that RETRY allows";
+            if on_failure.continues {
+                Ok(BatchOutcome::Failed(message.to_owned()))
+            } else {
+                Err(Failure::new(code::OUTDATED, message))
+            }
+        };
         self.changes = changes;
         let statement = self.running().inputs.statement.fingerprint;
-        if let Some(wanted) = self.wanted_locks()?
-            && self.lock(wanted, statement).await?
-        {
-            self.forget_work();
-            return Ok(BatchOutcome::Again { deleted_node: None });
+        if let Some(wanted) = self.wanted_locks()? {
+            let time_left = self.time_for_retries(on_failure).max(LEAST_LOCK_WAIT);
+            let Ok(locked) = timeout(time_left, self.lock(wanted, statement)).await else {
+                drop(self.take_batch());
+                return out_of_time();
+            };
+            if locked? {
+                self.forget_work();
+                return Ok(BatchOutcome::Again { deleted_node: None });
+            }
         }
         let had_locks = self.locking.locks.is_some();
         let written = run_to_completion(self.take_batch().write()).await;
@@ -99,12 +115,19 @@ impl Attempt {
                 conflict,
                 deleted_node,
             }) if failure.code == code::OUTDATED => {
+                let time_left = self.time_for_retries(on_failure);
+                if time_left.is_zero() {
+                    return out_of_time();
+                }
                 self.gateway.outcomes().retried.inc();
                 if had_locks || conflict.is_none() || !self.can_lock() {
                     sleep(LAST_PAUSE.mul_f64(rand::random::<f64>() / 4.0)).await;
                 }
                 if let Some((mut batch, wanted)) = conflict {
-                    match batch.queue_after_conflict(wanted).await {
+                    let Ok(queued) = timeout(time_left, batch.queue_after_conflict(wanted)).await else {
+                        return out_of_time();
+                    };
+                    match queued {
                         Ok(()) => self.locking = batch.locking,
                         Err(failure) if failure.code == code::OUTDATED => {}
                         Err(failure) => return Err(failure),
@@ -112,11 +135,19 @@ impl Attempt {
                 }
                 Ok(BatchOutcome::Again { deleted_node })
             }
-            Err(Lost { failure, .. }) if survives_failure && failure.code != code::UNKNOWN_OUTCOME => {
+            Err(Lost { failure, .. }) if on_failure.continues && failure.code != code::UNKNOWN_OUTCOME => {
                 Ok(BatchOutcome::Failed(failure.message))
             }
             Err(Lost { failure, .. }) => Err(failure),
         }
+    }
+
+    /// Returns how much longer the present batch may wait for other transactions.
+    fn time_for_retries(&mut self, on_failure: OnFailure) -> Duration {
+        let since = self.first_batch_conflict.get_or_insert_with(Instant::now);
+        on_failure
+            .retry_for
+            .map_or(Duration::MAX, |limit| limit.saturating_sub(since.elapsed()))
     }
 
     /// Moves the work so far into an attempt of its own.

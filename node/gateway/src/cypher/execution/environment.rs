@@ -33,12 +33,13 @@ impl Attempt {
         if let Some(run) = self.running().run.take() {
             return Ok(run);
         }
+        let limits = self.gateway.query_limits.clone();
         let environment = Environment {
             statement_began: self.running().inputs.began.as_nanos().cast_signed(),
             transaction_began: self.began.as_nanos().cast_signed(),
             seed: self.running().inputs.seed,
             total_memory_bytes: self.gateway.statement_limit_bytes(),
-            memory_bytes: self.gateway.query_limits.memory_bytes,
+            memory_bytes: limits.memory_bytes,
             pool: Some(Arc::downgrade(&self.running().memory) as Weak<dyn MemoryPool>),
             // Small transactions of one moment go to one partition, and share its log entries.
             home: Slot::new(open_slot(self.began, 0)).unwrap_or(Slot::FIRST),
@@ -47,6 +48,12 @@ impl Attempt {
             keeps_counts: self.gateway.keeps_counts(),
             keeps_summaries: self.gateway.schemas.level() >= LEVEL_OF_SUMMARIES,
             scans_backward: self.gateway.schemas.level() >= LEVEL_OF_BACKWARD_SCANS,
+            knows_vectors: self.gateway.knows_vectors(),
+            default_language: limits.default_language,
+            neo4j_version: limits
+                .neo4j_version
+                .for_client(self.options().needs_neo4j_5)
+                .reported(self.gateway.schemas.catalogue().founding_level),
             database: self.gateway.name.clone(),
             user: self.running().inputs.statement.user.clone(),
         };

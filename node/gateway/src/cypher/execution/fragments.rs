@@ -92,7 +92,7 @@ impl Gateway {
             // Each member counts as one client. The numbers of real clients begin at the other end.
             let client = ClientId((u64::MAX - 1).saturating_sub(request.envelope.as_ref()?.from_member_id));
             let result = gateway.run_here(client, &fragment, job).await?;
-            Some(message::encode(&result))
+            (gateway.knows_vectors() || !result.has_vector_or_uuid()).then(|| message::encode(&result))
         })
     }
 
@@ -207,6 +207,7 @@ impl Attempt {
             max_result_bytes: results_bytes / all.len().max(USUAL_PARTITIONS as usize),
         };
         let as_slots = |(first, last)| Slot::new(first).zip(Slot::new(last));
+        let may_travel = gateway.knows_vectors() || !job.parameters.values().any(Value::has_vector_or_uuid);
         let (mut here, mut elsewhere) = (Vec::new(), Vec::new());
         for partition in all {
             let Some(slots) = as_slots(partitions.slots_of(partition)) else {
@@ -219,6 +220,7 @@ impl Attempt {
                 .filter(|_| job.reads_followers)
                 .or_else(|| partitions.holders(partition).first().copied())
                 && text.len() <= SHORT_TEXT_BYTES
+                && may_travel
             {
                 elsewhere.push((member, slots));
             }

@@ -110,6 +110,8 @@ pub struct Attempt {
     input_snapshot: Option<Snapshot>,
     /// The commits of concurrent batches that the statement has not waited for yet.
     started_commits: VecDeque<JoinHandle<Result<Timestamp, Failure>>>,
+    /// The time at which the present batch first asked for locks or lost to another transaction.
+    first_batch_conflict: Option<Instant>,
     locking: Locking,
     /// This is none if the transaction cannot run again.
     journal: Option<Journal>,
@@ -169,6 +171,7 @@ impl Attempt {
             running: None,
             input_snapshot: None,
             started_commits: VecDeque::new(),
+            first_batch_conflict: None,
             locking: Locking::default(),
             journal: (!options.is_read_only).then(Journal::default),
             is_replaying: false,
@@ -455,20 +458,18 @@ impl Attempt {
                         break Some(Progress::Batch);
                     }
                 }
-                Step::Commit {
-                    changes,
-                    survives_failure,
-                } => {
+                Step::Commit { changes, on_failure } => {
                     drop(turn);
                     views = None;
                     let statement = &self.running().inputs.statement;
                     statement
                         .is_unrepeatable
                         .fetch_or(!changes.is_empty(), Ordering::Relaxed);
-                    let outcome = Box::pin(self.commit_batch(*changes, survives_failure)).await?;
+                    let outcome = Box::pin(self.commit_batch(*changes, on_failure)).await?;
                     let has_ended = !matches!(outcome, BatchOutcome::Again { .. });
                     run.committed(outcome);
                     if has_ended {
+                        self.first_batch_conflict = None;
                         break Some(Progress::Batch);
                     }
                 }

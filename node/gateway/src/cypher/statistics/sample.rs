@@ -113,7 +113,7 @@ fn shortened(record: Bytes) -> Option<Bytes> {
         match value {
             Value::String(text) => *text = text.chars().take(MAX_TEXT_CHARACTERS).collect(),
             Value::Bytes(bytes) => bytes.truncate(MAX_TEXT_CHARACTERS),
-            Value::List(_) | Value::Map(_) => *value = Value::List(Vec::new()),
+            Value::List(_) | Value::Map(_) | Value::Vector(_) => *value = Value::List(Vec::new()),
             _ => {}
         }
     }

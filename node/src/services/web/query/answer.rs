@@ -206,15 +206,17 @@ fn counters(counters: &Counters) -> Value {
 }
 
 pub fn notification(notification: &Notification) -> serde_json::Value {
-    let position = notification.position;
-    serde_json::json!({
+    let mut entries = json!({
         "code": notification.code,
         "title": notification.title,
         "description": notification.description,
         "severity": notification.severity,
         "category": notification.category,
-        "position": {"offset": position.offset, "line": position.line, "column": position.column},
-    })
+    });
+    if let Some(position) = notification.position {
+        entries["position"] = json!({"offset": position.offset, "line": position.line, "column": position.column});
+    }
+    entries
 }
 
 fn operator(description: &Description) -> Value {

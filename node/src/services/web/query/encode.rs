@@ -27,7 +27,7 @@ impl Format {
     fn key(self, plain: &'static str, typed: &'static str) -> &'static str {
         match self {
             Format::Plain => plain,
-            Format::Typed => typed,
+            Format::Typed | Format::TypedWithVectors | Format::TypedWithUuids => typed,
         }
     }
 }
@@ -83,6 +83,16 @@ impl Encode for Value {
             Value::Bytes(bytes) => format.tagged(out, "Base64", BASE64.encode(bytes)),
             Value::List(values) => format.tagged(out, "List", Encoded(format, values)),
             Value::Map(entries) => format.tagged(out, "Map", Encoded(format, entries)),
+            Value::Vector(vector) if format >= Format::TypedWithVectors => {
+                let content = serde_json::json!({
+                    "coordinatesType": vector.coordinate_type.name().replace("INTEGER", "INT"),
+                    "coordinates": Vec::from_iter(vector.texts()),
+                });
+                format.tagged(out, "Vector", content)
+            }
+            Value::Vector(vector) => vector.to_list().encode(format, out),
+            Value::Uuid(uuid) if format >= Format::TypedWithUuids => format.tagged(out, "UUID", uuid.to_string()),
+            Value::Uuid(uuid) => format.tagged(out, "String", uuid.to_string()),
             Value::Date(_) => temporal(out, "Date"),
             Value::LocalTime(_) => temporal(out, "LocalTime"),
             Value::Time(_) => temporal(out, "Time"),

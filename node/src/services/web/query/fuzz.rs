@@ -10,7 +10,7 @@ use super::request::decode;
 pub fn read_body(body: &[u8]) {
     Format::accepted_by(&String::from_utf8_lossy(body));
     drop(super::transactional::request::decode(body, Format::Plain, None));
-    let typed = |value: &Value| serde_json::json!(Encoded(Format::Typed, value));
+    let typed = |value: &Value| serde_json::json!(Encoded(Format::TypedWithUuids, value));
     for format in [Format::Plain, Format::Typed] {
         let Ok(asked) = decode(body, format, None) else {
             continue;

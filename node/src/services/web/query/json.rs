@@ -5,17 +5,21 @@
 use data_encoding::BASE64;
 use kotoba_cypher::{TemporalForm, parse_duration, parse_temporal};
 use kotoba_graph::limits::shortened;
-use kotoba_graph::value::{Point, Value};
+use kotoba_graph::value::{CoordinateType, Point, Value, Vector};
 use serde_json::Value as Json;
 
 const TYPED: &str = "application/vnd.neo4j.query";
 /// As over Bolt.
 const MAX_DEPTH: usize = 64;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Format {
     Plain,
     Typed,
+    /// This is version 1.1 of typed JSON. Earlier formats get a list in place of a vector.
+    TypedWithVectors,
+    /// This is version 1.2. Earlier formats get a string in place of a UUID.
+    TypedWithUuids,
 }
 
 impl Format {
@@ -28,7 +32,7 @@ impl Format {
             let mut parts = range.split(';').map(str::trim);
             let format = match parts.next()? {
                 "application/json" | "application/*" | "*/*" => Format::Plain,
-                name if name.starts_with(TYPED) && !name.ends_with("+jsonl") => Format::Typed,
+                name if name.starts_with(TYPED) && !name.ends_with("+jsonl") => Format::of(name),
                 _ => return None,
             };
             let quality = parts
@@ -36,24 +40,26 @@ impl Format {
                 .unwrap_or(1.0);
             (quality > 0.0).then_some(((quality * 1_000.0) as u32, format))
         });
-        let best = offers.max_by_key(|(quality, format)| (*quality, *format == Format::Typed));
-        best.map(|(_, format)| format)
+        offers
+            .max()
+            .map(|(_, format)| format)
             .or((!header.contains("jsonl")).then_some(Format::Plain))
     }
 
     /// Returns the format of a `Content-Type`.
     pub fn of(media_types: &str) -> Self {
-        if media_types.contains(TYPED) {
-            Format::Typed
-        } else {
-            Format::Plain
+        match media_types.split_once(TYPED) {
+            None => Format::Plain,
+            Some((_, version)) if version.starts_with(".v1.1") => Format::TypedWithVectors,
+            Some((_, version)) if version.starts_with(".v1.2") => Format::TypedWithUuids,
+            Some(_) => Format::Typed,
         }
     }
 
     pub fn media_type(self) -> &'static str {
         match self {
             Format::Plain => "application/json",
-            Format::Typed => TYPED,
+            Format::Typed | Format::TypedWithVectors | Format::TypedWithUuids => TYPED,
         }
     }
 
@@ -66,7 +72,7 @@ impl Format {
         if depth > MAX_DEPTH {
             return Err(format!("values nest deeper than {MAX_DEPTH} levels"));
         }
-        if self == Format::Typed {
+        if self != Format::Plain {
             let (Some(Json::String(name)), Some(value)) = (json.get("$type").cloned(), json.get_mut("_value")) else {
                 return Err(r#"a typed value is {"$type": …, "_value": …}"#.to_owned());
             };
@@ -76,6 +82,7 @@ impl Format {
                 | ("String", own @ Json::String(_))
                 | ("List", own @ Json::Array(_))
                 | ("Map", own @ Json::Object(_)) => own,
+                ("Vector", content) => return vector(&content).map(Value::Vector),
                 (name, other) => {
                     let text = other.as_str().map_or_else(|| other.to_string(), str::to_owned);
                     return parsed(name, &text)
@@ -122,6 +129,17 @@ pub fn oversized_integer(mut json: &[u8]) -> Option<&str> {
     }
 }
 
+fn vector(content: &Json) -> Result<Vector, String> {
+    let coordinate_type = content["coordinatesType"].as_str().and_then(CoordinateType::named);
+    let texts = content["coordinates"]
+        .as_array()
+        .and_then(|all| all.iter().map(Json::as_str).collect::<Option<Vec<_>>>());
+    let (coordinate_type, texts) = coordinate_type
+        .zip(texts)
+        .ok_or(r#"a vector is written as {"coordinatesType": "FLOAT32", "coordinates": ["1.5"]}"#)?;
+    Vector::of_texts(coordinate_type, texts).map_err(|invalid| invalid.to_string())
+}
+
 fn parsed(type_name: &str, text: &str) -> Option<Value> {
     let temporal = |form| parse_temporal(form, text, 0).ok();
     match type_name {
@@ -135,6 +153,7 @@ fn parsed(type_name: &str, text: &str) -> Option<Value> {
         "OffsetDateTime" | "ZonedDateTime" => temporal(TemporalForm::DateTime),
         "Duration" => parse_duration(text).ok(),
         "Point" => point(text).map(Value::Point),
+        "UUID" => text.parse().ok().map(Value::Uuid),
         _ => None,
     }
 }
@@ -171,6 +190,20 @@ mod tests {
         fn json(self, cell: &Cell) -> Json {
             json!(Encoded(self, cell))
         }
+    }
+
+    #[test]
+    fn the_accepted_version_decides_whether_vectors_and_uuids_keep_their_types() {
+        let vector = json!({"$type": "Vector", "_value": {"coordinatesType": "INT64", "coordinates": ["1"]}});
+        let uuid = json!({"$type": "UUID", "_value": "00000000-0000-0001-0000-000000000001"});
+        let returned = |version: &str, sent: &Json| {
+            let format = Format::accepted_by(&format!("{TYPED}{version}")).unwrap();
+            format.json(&Format::Typed.value(sent.clone()).unwrap().into())
+        };
+        assert_eq!(returned("", &vector)["$type"], "List");
+        assert_eq!(returned(".v1.1", &vector), vector);
+        assert_eq!(returned(".v1.1", &uuid)["$type"], "String");
+        assert_eq!(returned(".v1.2", &uuid), uuid);
     }
 
     #[test]

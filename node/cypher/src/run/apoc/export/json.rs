@@ -24,6 +24,7 @@ fn property(value: &Datum) -> String {
         (Datum::List(list), _) => list_of(list.iter().map(property)),
         (Datum::Map(map), _) => properties(map),
         (_, Some(Value::Bytes(bytes))) => list_of(bytes.iter().map(|byte| byte.cast_signed().to_string())),
+        (_, Some(Value::Vector(vector))) => list_of(vector.texts()),
         (_, Some(Value::Point(point))) => {
             let field = |name: &str| field_of_point(point, name).map(Datum::from).unwrap_or_default();
             let names = match field("latitude") {
@@ -39,7 +40,9 @@ fn property(value: &Datum) -> String {
 /// Returns a value as a cell of CSV or GraphML has it. Only values with parts are JSON there.
 pub fn cell(value: &Datum) -> String {
     match (value, value.as_other()) {
-        (Datum::List(_) | Datum::Map(_), _) | (_, Some(Value::Bytes(_) | Value::Point(_))) => property(value),
+        (Datum::List(_) | Datum::Map(_), _) | (_, Some(Value::Bytes(_) | Value::Point(_) | Value::Vector(_))) => {
+            property(value)
+        }
         _ => text_of(value),
     }
 }

@@ -11,19 +11,21 @@ use kotoba_graph::id::EntityId;
 
 use super::trail::fits;
 use super::{Opened, given, given_counted, shortest};
-use crate::datum::{Datum, EDGE_BYTES, Edge};
-use crate::error::Result;
+use crate::datum::{Datum, EDGE_BYTES, Edge, Kinds};
+use crate::error::{ErrorKind, Result};
 use crate::meter::Charge;
-use crate::plan::{Column, PathSearch};
+use crate::plan::{Column, Expr, PathSearch};
 use crate::run::Row;
 use crate::run::batch::{Batch, Vector};
 use crate::run::context::Context;
+use crate::run::evaluate::evaluate;
 use crate::run::pipeline::Pipeline;
-use crate::syntax::tree::Shortest;
+use crate::syntax::tree::{PathMode, Selector, Shortest};
 
 /// One repetition of a segment.
 struct Repetition {
     segment: usize,
+    mode: PathMode,
     edges: Vec<Arc<Edge>>,
     end: EntityId,
     /// There is one value for each group variable.
@@ -43,8 +45,13 @@ pub async fn open<'a>(context: &'a Context, plan: &'a PathSearch, row: Row) -> R
     let &Datum::Node(start) = row.get(plan.from) else {
         return Ok(given([]));
     };
+    let selector = match &plan.selector {
+        Some(selector) => Some(with_count(context, selector).await?),
+        None => None,
+    };
     // The search from both ends finds no cycles.
-    if let Some((hop, selector)) = plan.bidirectional.as_ref().zip(plan.selector)
+    if let Some((hop, selector)) = plan.bidirectional.as_ref().zip(selector)
+        && selector.count == 1
         && !fits(hop.to, &row, start)
         && plan.filter.is_none()
     {
@@ -69,17 +76,43 @@ pub async fn open<'a>(context: &'a Context, plan: &'a PathSearch, row: Row) -> R
         start,
         row,
     };
-    Ok(match plan.selector {
+    Ok(match selector {
         Some(selector) => Box::new(selected::Selected::new(search, selector)),
         None => Box::new(repeat::Repeat::new(search)),
     })
 }
 
+async fn with_count(context: &Context, selector: &Selector<Expr>) -> Result<Selector> {
+    match evaluate(context, &selector.count, &mut Row::default()).await? {
+        Datum::Integer(count @ 1..) => Ok(Selector {
+            count: count as usize,
+            of_groups: selector.of_groups,
+        }),
+        Datum::Integer(_) => Err(ErrorKind::Argument
+            .error("NumberOutOfRange: the count of SHORTEST or ANY must be at least 1")
+            .with_code("Neo.ClientError.General.InvalidArguments")),
+        other => Err(other.mismatch("the count of SHORTEST or ANY", Kinds::INTEGER)),
+    }
+}
+
 impl Repetition {
-    fn shares_edge_with(&self, other: &Repetition) -> bool {
-        self.edges
-            .iter()
-            .any(|own| other.edges.iter().any(|edge| edge.id == own.id))
+    /// Returns the ids that a path may have only once: the edges of a trail, or the nodes that an acyclic path reaches.
+    fn exclusive(&self) -> impl Iterator<Item = EntityId> {
+        self.edges.iter().rev().scan(self.end, |node, edge| match self.mode {
+            PathMode::Walk => None,
+            PathMode::Trail => Some(edge.id),
+            PathMode::Acyclic => Some(std::mem::replace(node, edge.other_end(*node))),
+        })
+    }
+
+    fn excludes(&self, other: &Repetition) -> bool {
+        self.exclusive().any(|own| other.exclusive().any(|id| id == own))
+    }
+
+    /// Returns whether the repetition alone gives a cycle to an acyclic path that begins at `start`.
+    fn closes_cycle(&self, start: EntityId) -> bool {
+        let is_repeated = |node| node == start || self.exclusive().filter(|other| *other == node).count() > 1;
+        self.mode == PathMode::Acyclic && self.exclusive().any(is_repeated)
     }
 }
 
@@ -123,13 +156,17 @@ impl Search<'_> {
                         + segment.edges.len() * EDGE_BYTES
                         + segment.groups.len() * size_of::<Datum>(),
                 )?;
-                found.entry(entry).or_default().push(Arc::new(Repetition {
+                let repetition = Repetition {
                     segment: position,
+                    mode: self.plan.mode,
                     edges: edges.collect(),
                     end,
                     values: segment.groups.iter().map(|(one, _)| row.get(*one).clone()).collect(),
                     _charge: charge,
-                }));
+                };
+                if !repetition.closes_cycle(self.start) {
+                    found.entry(entry).or_default().push(Arc::new(repetition));
+                }
             }
         }
         Ok(found)

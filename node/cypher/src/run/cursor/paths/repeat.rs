@@ -11,6 +11,7 @@ use crate::run::Row;
 use crate::run::batch::Batch;
 use crate::run::cursor::Cursor;
 use crate::run::cursor::trail::fits;
+use crate::run::evaluate::filter;
 use crate::run::join::Boxed;
 
 type Trail = Vec<Arc<Repetition>>;
@@ -42,6 +43,14 @@ impl<'a> Repeat<'a> {
         let segment = &self.search.plan.segments[0];
         let mut trails = self.stack.split_off(self.stack.len().saturating_sub(size));
         self.charge.release(trails.iter().map(bytes_of).sum());
+        if let Some(condition) = self.search.plan.filter.as_ref().filter(|_| !trails.is_empty()) {
+            let rows = Batch::of_rows(trails.iter().map(|trail| self.search.row_of(trail)).collect());
+            let passing = filter(self.search.context, condition, &rows).await?;
+            trails = passing
+                .into_iter()
+                .map(|position| std::mem::take(&mut trails[position as usize]))
+                .collect();
+        }
         let matches = |trail: &&Trail| {
             trail.len() >= segment.bounds().min && fits(segment.end, &self.search.row, self.end_of(trail))
         };
@@ -57,7 +66,7 @@ impl<'a> Repeat<'a> {
         for trail in trails {
             for next in &repetitions[&self.end_of(&trail)] {
                 self.search.context.work(1 + trail.len() / 4).await;
-                if !trail.iter().any(|taken| taken.shares_edge_with(next)) {
+                if !trail.iter().any(|taken| taken.excludes(next)) {
                     let longer = [trail.as_slice(), std::slice::from_ref(next)].concat();
                     self.charge.add(bytes_of(&longer))?;
                     self.stack.push(longer);

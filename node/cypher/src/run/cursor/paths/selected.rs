@@ -100,7 +100,7 @@ impl<'a> Selected<'a> {
             let incoming = &self.graph.vertices[vertex].incoming;
             context.work(1 + length + incoming.len()).await;
             let path = repetitions_of(&suffixes, number);
-            let used = HashSet::from_iter(path.iter().flat_map(|repetition| &repetition.edges).map(|edge| edge.id));
+            let used = HashSet::from_iter(path.iter().flat_map(|repetition| repetition.exclusive()));
             // A suffix may have used the only way to the start. Without this check, all its detours would be tried.
             if bound > least {
                 let Some(rest) = self.distance_without(vertex, &used).await else {
@@ -137,7 +137,7 @@ impl<'a> Selected<'a> {
         Ok((self.is_explored || lengths.len() == self.selector.count).then_some(rows))
     }
 
-    /// Returns the length of the shortest walk from the start to a vertex that avoids some edges. This is an A* search.
+    /// Returns the length of the shortest walk from the start to a vertex that avoids the used ids. This is an A* search.
     async fn distance_without(&self, vertex: usize, used: &HashSet<EntityId>) -> Option<usize> {
         let mut queue = BinaryHeap::from([(Reverse(0), 0, vertex)]);
         let mut visited = HashSet::default();
@@ -187,8 +187,8 @@ fn avoids(transition: &Transition, used: &HashSet<EntityId>) -> bool {
     !transition
         .repetition
         .iter()
-        .flat_map(|repetition| &repetition.edges)
-        .any(|edge| used.contains(&edge.id))
+        .flat_map(|repetition| repetition.exclusive())
+        .any(|id| used.contains(&id))
 }
 
 impl Cursor for Selected<'_> {

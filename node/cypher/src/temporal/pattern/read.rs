@@ -1,26 +1,39 @@
-//! Reads a date or a time by a pattern. It is lenient: a number beyond its range carries over into the next field.
+//! Reads a date or a time by a pattern.
 
-use kotoba_temporal::calendar::{Civil, first_of_month};
+use kotoba_temporal::calendar::{Civil, first_of_month, weekday};
 use kotoba_temporal::{DAY, SECOND};
 
-use super::pattern::{Dialect, MONTHS, Pattern, Token, WEEKDAYS, first_of_week, unsupported};
+use super::tokens::{Dialect, MONTHS, Pattern, Token, WEEKDAYS, first_of_week, unsupported};
 use super::zone;
 use crate::error::{Result, quoted};
-use crate::run::apoc::failure;
-use crate::temporal::{self, Form, Moment, Zone};
+use crate::temporal::{self, Form, Moment, Zone, invalid};
 
 const HOUR: i64 = 3_600 * SECOND;
 const MAX_TIME: i64 = 1_000 * DAY;
 
+/// Reads as APOC does. A number beyond its range carries over into the next field.
 /// Missing fields are those of the beginning of 1970. Text after the pattern's end is ignored, as it is in Java.
 ///
 /// `this_year` decides the century of a year with two digits.
 pub fn parse(text: &str, pattern: &str, dialect: Dialect, this_year: i64) -> Result<Moment> {
-    let mismatch = || failure(format!("{} does not fit the format {}", quoted(text), quoted(pattern)));
+    let mismatch = || invalid(format!("{} does not fit the format {}", quoted(text), quoted(pattern)));
     if pattern.to_lowercase().starts_with("iso_") && !pattern.to_lowercase().ends_with("l_time") {
         let value = temporal::parse(Form::DateTime, text, 0).map_err(|_| mismatch())?;
         return Ok(Moment::of(&value).ok_or_else(mismatch)?.1);
     }
+    Ok(read(text, pattern, dialect, this_year)?
+        .ok_or_else(mismatch)?
+        .into_moment())
+}
+
+/// Reads as Cypher's constructors do. The moment has a date or a time only if the text determines it.
+///
+/// Returns none if the text does not fit the pattern.
+pub fn parse_strictly(text: &str, pattern: &str) -> Result<Option<Moment>> {
+    Ok(read(text, pattern, Dialect::Formatter, 0)?.and_then(Reader::into_checked_moment))
+}
+
+fn read<'t>(text: &'t str, pattern: &str, dialect: Dialect, this_year: i64) -> Result<Option<Reader<'t>>> {
     let Pattern { tokens, dialect } = Pattern::new(pattern, dialect)?;
     let mut reader = Reader::new(text, dialect, this_year);
     // Each open optional section has the reader at its beginning, and a flag that is true if it has not matched.
@@ -38,17 +51,22 @@ pub fn parse(text: &str, pattern: &str, dialect: Dialect, this_year: i64) -> Res
                 continue;
             }
             Token::Literal(character) => reader.rest.strip_prefix(character).map(|rest| reader.rest = rest),
-            Token::Field(letter, _) if !"yuYMLwdDEaHkKhmsSfXxZzV".contains(letter) => return Err(unsupported(letter)),
+            Token::Field(letter, _) if !"GyuYMLwdDEaHkKhmsSnfXxZzV".contains(letter) => {
+                return Err(unsupported(letter));
+            }
             Token::Field(letter, count) => {
                 let touches_next = matches!(tokens.get(position + 1), Some(Token::Field(..)));
                 reader.field(letter, count, touches_next)
             }
         };
         if read.is_none() {
-            sections.last_mut().ok_or_else(mismatch)?.1 = true;
+            let Some((_, has_failed)) = sections.last_mut() else {
+                return Ok(None);
+            };
+            *has_failed = true;
         }
     }
-    Ok(reader.into_moment())
+    Ok(Some(reader))
 }
 
 #[derive(Clone)]
@@ -66,6 +84,9 @@ struct Reader<'t> {
     is_afternoon: bool,
     has_hour_of_day: bool,
     zone: Option<Zone>,
+    /// The letters of the fields that were read.
+    letters: String,
+    is_out_of_range: bool,
 }
 
 impl<'t> Reader<'t> {
@@ -85,7 +106,34 @@ impl<'t> Reader<'t> {
             is_afternoon: false,
             has_hour_of_day: false,
             zone: None,
+            letters: String::new(),
+            is_out_of_range: false,
         }
+    }
+
+    fn into_checked_moment(mut self) -> Option<Moment> {
+        let letters = std::mem::take(&mut self.letters);
+        let has = |any: &str| letters.contains(|letter| any.contains(letter));
+        let has_date = (has("yu") && (has("D") || (has("ML") && has("d")))) || (has("Y") && has("w") && has("E"));
+        let has_time = has("Hk") || (has("hK") && has("a"));
+        if self.is_out_of_range || !self.rest.is_empty() || (has("hK") && !has_time) {
+            return None;
+        }
+        let Civil { year, month, day } = self.civil;
+        if has("d") {
+            // As in Java, 31 February is the last day of February.
+            self.civil.day = day.min(first_of_month(year, month + 1) - first_of_month(year, month));
+        } else if day > first_of_month(year + 1, 1) - first_of_month(year, 1) {
+            return None;
+        }
+        let named_day = has("E").then_some(self.weekday);
+        let is_within_day = self.time <= DAY;
+        let mut moment = self.into_moment();
+        moment.date = moment
+            .date
+            .filter(|date| has_date && named_day.is_none_or(|named| named == weekday(*date) % 7));
+        moment.time = moment.time.filter(|_| has_time);
+        is_within_day.then_some(moment)
     }
 
     fn into_moment(self) -> Moment {
@@ -103,13 +151,21 @@ impl<'t> Reader<'t> {
     }
 
     fn field(&mut self, letter: char, count: usize, touches_next: bool) -> Option<()> {
+        self.letters.push(letter);
         match letter {
+            'G' => drop(self.name(&["AD"])?),
+            'n' => self.time += self.take(9, |c| c.is_ascii_digit()).parse::<i64>().ok()?,
             'M' | 'L' if count >= 3 => self.civil.month = 1 + self.name(&MONTHS)? as i64,
             'E' => self.weekday = (1 + self.name(&WEEKDAYS)? as i64) % 7,
             'a' => self.is_afternoon = self.name(&["AM", "PM"])? == 1,
             'X' | 'x' | 'Z' | 'z' | 'V' => {
                 let name = self.take(usize::MAX, |c| c.is_ascii_alphanumeric() || "+-:/_".contains(c));
-                self.zone = Some(zone::of_text(name)?);
+                let mut zone = zone::of_text(name)?;
+                // An offset before the name tells which one is meant of two equal times on the clock.
+                if let Some(earlier) = self.zone.as_ref().filter(|_| zone.name.is_some()) {
+                    zone.offset = earlier.offset;
+                }
+                self.zone = Some(zone);
             }
             'f' if self.take(1, |c| c == '.').is_empty() => {}
             'S' if self.dialect == Dialect::Simple => {
@@ -132,6 +188,17 @@ impl<'t> Reader<'t> {
         self.take(usize::MAX, |c| c == ' ');
         let digits = self.take(if touches_next { count.clamp(2, 4) } else { 4 }, |c| c.is_ascii_digit());
         let number: i64 = digits.parse().ok()?;
+        let range = match letter {
+            'M' | 'L' => 1..=12,
+            'w' => 1..=53,
+            'd' => 1..=31,
+            'D' => 1..=366,
+            'H' | 'k' => 0..=24,
+            'h' | 'K' => 0..=12,
+            'm' | 's' => 0..=59,
+            _ => 0..=i64::MAX,
+        };
+        self.is_out_of_range |= !range.contains(&number);
         self.has_hour_of_day |= matches!(letter, 'H' | 'k');
         match letter {
             'u' if self.dialect == Dialect::Simple => self.weekday = number % 7,

@@ -1,10 +1,14 @@
 //! Random graphs and statements, with the answers of nested loops over plain lists that know no plan, no key and no page.
 
+mod cypher_25;
+
 use std::collections::BTreeMap;
 
 use rand::Rng;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
+
+pub use self::cypher_25::random_pair_of_cypher_25;
 
 const VARIABLES: [&str; 4] = ["a", "b", "c", "d"];
 
@@ -35,7 +39,15 @@ struct Hop {
     length: Option<(usize, usize)>,
     /// Whether its length is written as a quantified path pattern.
     is_quantified: bool,
+    mode: Mode,
     to: Node,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Mode {
+    Walk,
+    Trail,
+    Acyclic,
 }
 
 struct Pattern(Node, Vec<Hop>);
@@ -61,15 +73,15 @@ struct Match {
 
 /// None is null.
 type Row = BTreeMap<&'static str, Option<usize>>;
-/// With the edges that its MATCH has used.
-type Partial = (Row, Vec<usize>);
+/// A row has the edges that its MATCH has used, and the nodes that its last pattern has left.
+type Partial = (Row, Vec<usize>, Vec<usize>);
 
 impl Graph {
-    fn at(&self, node: &Node, position: usize, (row, used): &Partial) -> Option<Partial> {
+    fn at(&self, node: &Node, position: usize, (row, used, left): &Partial) -> Option<Partial> {
         let label = self.labels[position]?;
         let mut row = row.clone();
         let fits = *row.entry(node.variable).or_insert(Some(position)) == Some(position);
-        (fits && node.label.is_none_or(|wanted| wanted.contains(label))).then(|| (row, used.clone()))
+        (fits && node.label.is_none_or(|wanted| wanted.contains(label))).then(|| (row, used.clone(), left.clone()))
     }
 
     fn walk(&self, hop: &Hop, from: usize, length: usize, partial: &Partial, found: &mut Vec<Partial>) {
@@ -81,12 +93,21 @@ impl Graph {
                 (_, true) if *target == from => *source,
                 _ => continue,
             };
-            if length < max && hop.edge_type.is_none_or(|wanted| wanted == *edge_type) && !partial.1.contains(&number) {
+            let is_allowed = match hop.mode {
+                Mode::Walk => true,
+                Mode::Trail => !partial.1.contains(&number),
+                Mode::Acyclic => !partial.1.contains(&number) && next != from && !partial.2.contains(&next),
+            };
+            if length < max && hop.edge_type.is_none_or(|wanted| wanted == *edge_type) && is_allowed {
                 self.walk(
                     hop,
                     next,
                     length + 1,
-                    &(partial.0.clone(), [&partial.1[..], &[number]].concat()),
+                    &(
+                        partial.0.clone(),
+                        [&partial.1[..], &[number]].concat(),
+                        [&partial.2[..], &[from]].concat(),
+                    ),
                     found,
                 );
             }
@@ -94,13 +115,13 @@ impl Graph {
     }
 
     fn matches(&self, patterns: &[Pattern], row: &Row) -> Vec<Row> {
-        let mut partials = vec![(row.clone(), Vec::new())];
+        let mut partials = vec![(row.clone(), Vec::new(), Vec::new())];
         for Pattern(start, hops) in patterns {
             let starts = partials.iter().flat_map(|partial| {
                 (0..self.labels.len()).filter_map(move |position| self.at(start, position, partial))
             });
             let mut from = start.variable;
-            partials = starts.collect();
+            partials = starts.map(|(row, used, _)| (row, used, Vec::new())).collect();
             for hop in hops {
                 for partial in std::mem::take(&mut partials) {
                     self.walk(hop, partial.0[from].unwrap(), 0, &partial, &mut partials);
@@ -108,7 +129,7 @@ impl Graph {
                 from = hop.to.variable;
             }
         }
-        partials.into_iter().map(|(row, _)| row).collect()
+        partials.into_iter().map(|(row, ..)| row).collect()
     }
 
     fn rows(&self, clause: &Match, row: &Row) -> Vec<Row> {
@@ -222,6 +243,7 @@ impl Pattern {
                 .choose(random)
                 .unwrap(),
             is_quantified: random.random_bool(0.3),
+            mode: Mode::Trail,
             to: Node::random(random),
         };
         Pattern(
@@ -296,8 +318,8 @@ impl Match {
         }
     }
 
-    fn text(&self) -> String {
-        let filter = match &self.filter {
+    fn filter_text(&self) -> String {
+        match &self.filter {
             None => String::new(),
             Some(Filter::Equal(one, other)) => format!("WHERE {one}.i = {other}.i"),
             Some(Filter::Either(variable, one, max)) => format!("WHERE {variable}.i = {one} OR {variable}.i < {max}"),
@@ -313,7 +335,11 @@ impl Match {
                 if *wanted { "" } else { "NOT " },
                 pattern.text()
             ),
-        };
+        }
+    }
+
+    fn text(&self) -> String {
+        let filter = self.filter_text();
         let patterns = Vec::from_iter(self.patterns.iter().map(Pattern::text)).join(", ");
         let with = if self.filters_later { "WITH *" } else { "" };
         format!(
@@ -332,17 +358,25 @@ pub fn random_pair(graph: &Graph, random: &mut StdRng) -> (String, String) {
         rows = rows.iter().flat_map(|row| graph.rows(&clause, row)).collect();
     }
     let [x, y] = [(); 2].map(|()| *known.choose(random).unwrap());
+    let is_distinct = random.random_bool(0.3);
+    let count = if is_distinct { "max(1)" } else { "count(*)" };
+    (
+        format!("{text}RETURN {x}.i AS x, {y}.i AS y, {count} ORDER BY x, y"),
+        counted(&rows, [x, y], is_distinct),
+    )
+}
+
+/// Returns the number of rows for each pair of values, as text. With `is_distinct`, each number is 1.
+fn counted(rows: &[Row], [x, y]: [&str; 2], is_distinct: bool) -> String {
     let mut groups = BTreeMap::<[usize; 2], usize>::new();
     rows.iter().for_each(|row| {
         *groups
             .entry([x, y].map(|name| row[name].unwrap_or(usize::MAX)))
             .or_default() += 1
     });
-    let is_distinct = random.random_bool(0.3);
     if is_distinct {
         groups.values_mut().for_each(|count| *count = 1);
     }
-    let count = if is_distinct { "max(1)" } else { "count(*)" };
     let shown = |value: usize| {
         if value == usize::MAX {
             "null".to_owned()
@@ -353,8 +387,5 @@ pub fn random_pair(graph: &Graph, random: &mut StdRng) -> (String, String) {
     let expected = groups
         .iter()
         .map(|([x, y], count)| format!("{}, {}, {count}", shown(*x), shown(*y)));
-    (
-        format!("{text}RETURN {x}.i AS x, {y}.i AS y, {count} ORDER BY x, y"),
-        Vec::from_iter(expected).join("; "),
-    )
+    Vec::from_iter(expected).join("; ")
 }

@@ -1,23 +1,17 @@
 //! `apoc.date.*` and `apoc.temporal.*`.
 
-mod pattern;
-mod read;
-mod write;
-mod zone;
-
 use kotoba_graph::value::Value;
 use kotoba_graph::value::zone::offsets_of_local_time;
 use kotoba_temporal::calendar::Civil;
 use kotoba_temporal::{DAY, SECOND};
 
-use self::pattern::Dialect;
-use self::write::{format, format_duration};
 use super::failure;
 use crate::datum::Datum;
-use crate::error::{Result, quoted};
+use crate::error::{Error, Result, quoted};
 use crate::function::{Arguments, NativeFunction};
 use crate::run::native::Group;
-use crate::temporal::{Form, Moment};
+use crate::temporal::pattern::{self, Dialect, format_duration};
+use crate::temporal::{Form, Moment, Zone};
 
 pub const GROUP: Group = Group {
     functions: FUNCTIONS,
@@ -42,13 +36,25 @@ const FUNCTIONS: &[NativeFunction] = &[
     }),
     NativeFunction::strict("apoc.date.format", |a| {
         let instant = i128::from(a.integer(0)) * nanoseconds_of(a.text(1))?;
-        let moment = Moment::at(instant, Some(&zone::of_argument(a.text(3))?))?;
+        let moment = Moment::at(instant, Some(&zone_named(a.text(3))?))?;
         Ok(format(&moment, or_default(a.text(2)), Dialect::Simple)?.into())
     }),
     NativeFunction::strict("apoc.date.parse", parse_instant),
     NativeFunction::strict("apoc.temporal.format", format_temporal),
     NativeFunction::strict("apoc.temporal.toZonedTemporal", parse_zoned),
 ];
+
+fn as_failure(error: Error) -> Error {
+    failure(error.to_string())
+}
+
+fn format(moment: &Moment, pattern: &str, dialect: Dialect) -> Result<String> {
+    pattern::format(moment, pattern, dialect).map_err(as_failure)
+}
+
+fn zone_named(name: &str) -> Result<Zone> {
+    pattern::zone_of_argument(name).map_err(as_failure)
+}
 
 fn or_default(pattern: &str) -> &str {
     if pattern.is_empty() { DEFAULT_PATTERN } else { pattern }
@@ -57,7 +63,7 @@ fn or_default(pattern: &str) -> &str {
 /// Reads the first argument.
 fn parse(arguments: &Arguments, pattern: &str, dialect: Dialect) -> Result<Moment> {
     let today = Civil::of((arguments.ambient.statement_began / i128::from(DAY)) as i64);
-    read::parse(arguments.text(0), or_default(pattern), dialect, today.year)
+    pattern::parse(arguments.text(0), or_default(pattern), dialect, today.year).map_err(as_failure)
 }
 
 fn parse_instant(arguments: &Arguments) -> Result<Datum> {
@@ -65,7 +71,7 @@ fn parse_instant(arguments: &Arguments) -> Result<Datum> {
         return Ok(Datum::Null);
     }
     let mut moment = parse(arguments, arguments.text(2), Dialect::Simple)?;
-    let mut zone = zone::of_argument(arguments.text(3))?;
+    let mut zone = zone_named(arguments.text(3))?;
     // Java's older classes take an hour that comes twice for its second time.
     let local_seconds = moment.local().div_euclid(SECOND.into()) as i64;
     let offsets = zone
@@ -84,7 +90,7 @@ fn parse_zoned(arguments: &Arguments) -> Result<Datum> {
         return Ok(Datum::Null);
     }
     let mut moment = parse(arguments, arguments.text(1), Dialect::Formatter)?;
-    let zone = zone::of_argument(arguments.text(2))?;
+    let zone = zone_named(arguments.text(2))?;
     moment.zone.get_or_insert(zone.clone());
     Ok(Moment::at(moment.instant(), Some(&zone))?
         .into_value(Form::DateTime)?
@@ -118,7 +124,9 @@ fn format_temporal(arguments: &Arguments) -> Result<Datum> {
         ))
     };
     let moment = match arguments.get(0).as_other().ok_or_else(refusal)? {
-        Value::Duration(duration) => return Ok(format_duration(duration, arguments.text(1))?.into()),
+        Value::Duration(duration) => {
+            return Ok(format_duration(duration, arguments.text(1)).map_err(as_failure)?.into());
+        }
         other => Moment::of(other).ok_or_else(refusal)?.1,
     };
     Ok(format(&moment, arguments.text(1), Dialect::Formatter)?.into())

@@ -5,10 +5,9 @@ use kotoba_graph::value::zone::abbreviation_in_zone;
 use kotoba_temporal::calendar::{Civil, first_of_month, weekday};
 use kotoba_temporal::{SECOND, offset_text};
 
-use super::pattern::{Dialect, MONTHS, Pattern, Token, WEEKDAYS, first_of_week, unsupported, week_of};
+use super::tokens::{Dialect, MONTHS, Pattern, Token, WEEKDAYS, first_of_week, unsupported, week_of};
 use crate::error::Result;
-use crate::run::apoc::failure;
-use crate::temporal::{Moment, Zone};
+use crate::temporal::{Moment, Zone, invalid};
 
 pub fn format(moment: &Moment, pattern: &str, dialect: Dialect) -> Result<String> {
     let moment = if pattern.eq_ignore_ascii_case("iso_instant") {
@@ -35,7 +34,7 @@ pub fn format(moment: &Moment, pattern: &str, dialect: Dialect) -> Result<String
                 (None, None) => {
                     let message =
                         format!("the letter {letter} of the format needs a part that the value does not have");
-                    return Err(failure(message));
+                    return Err(invalid(message));
                 }
             },
         }
@@ -43,7 +42,7 @@ pub fn format(moment: &Moment, pattern: &str, dialect: Dialect) -> Result<String
     Ok(text)
 }
 
-/// Writes the components of a duration. Days never become months, and hours never become days.
+/// Writes the components of a duration as APOC does. Days never become months, and hours never become days.
 pub fn format_duration(duration: &Duration, pattern: &str) -> Result<String> {
     let nanoseconds = i64::from(duration.nanoseconds);
     let mut text = String::new();
@@ -180,7 +179,7 @@ fn abbreviation(moment: &Moment, zone: &str, count: usize) -> Result<String> {
     let seconds = moment.instant().div_euclid(SECOND.into()) as i64;
     let is_name = |name: &String| count < 4 && name.chars().all(char::is_alphabetic);
     let message = || {
-        failure(format!(
+        invalid(format!(
             "the format needs a name for the zone {zone} that is not known: use XXX or VV"
         ))
     };

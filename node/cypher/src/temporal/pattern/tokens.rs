@@ -3,7 +3,7 @@
 use kotoba_temporal::calendar::{Civil, first_of_month, weekday};
 
 use crate::error::{Error, Result};
-use crate::run::apoc::failure;
+use crate::temporal::invalid;
 
 const MAX_PATTERN_BYTES: usize = 1 << 10;
 pub const MONTHS: [&str; 12] = [
@@ -81,7 +81,7 @@ impl Pattern {
     /// A named format always has the dialect [`Dialect::Formatter`].
     pub fn new(text: &str, dialect: Dialect) -> Result<Self> {
         if text.len() > MAX_PATTERN_BYTES {
-            return Err(failure(format!("a format can have at most {MAX_PATTERN_BYTES} bytes")));
+            return Err(invalid(format!("a format can have at most {MAX_PATTERN_BYTES} bytes")));
         }
         let named = NAMED.iter().find(|(name, _)| name.eq_ignore_ascii_case(text));
         let (text, dialect) = named.map_or((text, dialect), |(_, text)| (text, Dialect::Formatter));
@@ -108,7 +108,7 @@ impl Pattern {
 }
 
 pub fn unsupported(letter: char) -> Error {
-    failure(format!(
+    invalid(format!(
         "the letter {letter} is not supported in a format: put text in single quotes"
     ))
 }

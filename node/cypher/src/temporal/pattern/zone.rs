@@ -3,7 +3,6 @@
 use kotoba_temporal::parse_offset;
 
 use crate::error::Result;
-use crate::run::apoc::failure;
 use crate::temporal::Zone;
 
 /// As the argument of a function, these stand for zones with their daylight saving time.
@@ -75,7 +74,7 @@ pub fn of_argument(name: &str) -> Result<Zone> {
         .map_or(name, |(_, zone)| zone);
     match offset_of(name) {
         Some(offset) => Ok(Zone::fixed(offset)),
-        None => Zone::parse(name).map_err(|error| failure(error.to_string())),
+        None => Zone::parse(name),
     }
 }
 

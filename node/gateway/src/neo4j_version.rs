@@ -1,0 +1,51 @@
+//! The version of Neo4j that clients are told. Libraries choose their statements by it, so an upgrade does not change it.
+
+use std::str::FromStr;
+
+use kotoba_state::meta::LEVEL_OF_CYPHER_25;
+
+const OLDER: &str = "5.26.0";
+const NEWER: &str = "2026.08.0";
+
+/// The user agents of programs that fail if `dbms.components()` returns a version that begins with a year.
+const AGENTS_OF_NEO4J_5: [&str; 3] = ["neo4j-browser/v4.", "neo4j-browser/v5.", "liquibase-neo4j/4."];
+
+pub fn needs_neo4j_5(user_agent: &str) -> bool {
+    AGENTS_OF_NEO4J_5.iter().any(|prefix| user_agent.starts_with(prefix))
+}
+
+/// The setting `queries.neo4j_version`. By default, it names no version.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Neo4jVersion(Option<&'static str>);
+
+impl Neo4jVersion {
+    pub fn reported(self, founding_level: u32) -> &'static str {
+        self.0.unwrap_or(if founding_level >= LEVEL_OF_CYPHER_25 {
+            NEWER
+        } else {
+            OLDER
+        })
+    }
+
+    /// A version that the administrator has chosen applies to every client.
+    pub(crate) fn for_client(self, needs_neo4j_5: bool) -> Self {
+        Neo4jVersion(self.0.or(needs_neo4j_5.then_some(OLDER)))
+    }
+
+    pub fn setting(self) -> &'static str {
+        self.0.unwrap_or("auto")
+    }
+}
+
+impl FromStr for Neo4jVersion {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        match text {
+            "auto" => Ok(Neo4jVersion(None)),
+            OLDER | "5.26" => Ok(Neo4jVersion(Some(OLDER))),
+            NEWER | "2026.08" => Ok(Neo4jVersion(Some(NEWER))),
+            _ => Err("must be 5.26.0, 2026.08.0 or auto"),
+        }
+    }
+}

@@ -101,7 +101,7 @@ def plans():
     while first["children"]:
         first = first["children"][0]
     same([first["operatorType"], first["rows"], summary.gql_status_objects[0].gql_status], ["NodeIndexSeek", 1, "00000"])
-    same(summary.server.protocol_version, (5, 8))
+    same(summary.server.protocol_version[0], 6)
 
 
 for check in [neomodel, langchain, graphrag, meta_graph, plans]:

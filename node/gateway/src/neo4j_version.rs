@@ -7,8 +7,14 @@ use kotoba_state::meta::LEVEL_OF_CYPHER_25;
 const OLDER: &str = "5.26.0";
 const NEWER: &str = "2026.08.0";
 
-/// The user agents of programs that fail if `dbms.components()` returns a version that begins with a year.
-const AGENTS_OF_NEO4J_5: [&str; 3] = ["neo4j-browser/v4.", "neo4j-browser/v5.", "liquibase-neo4j/4."];
+/// The user agents of programs that fail if `dbms.components()` returns a second row, or a version that begins with a year.
+const AGENTS_OF_NEO4J_5: [&str; 5] = [
+    "neo4j-browser/v4.",
+    "neo4j-browser/v5.",
+    "liquibase-neo4j/4.",
+    "neo4j-spark-connector/4.",
+    "neo4j-spark-connector/5.",
+];
 
 pub fn needs_neo4j_5(user_agent: &str) -> bool {
     AGENTS_OF_NEO4J_5.iter().any(|prefix| user_agent.starts_with(prefix))

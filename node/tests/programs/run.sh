@@ -30,6 +30,8 @@ export LITELLM_LOCAL_MODEL_COST_MAP=True
 export COGNEE_LOG_FILE=false LOG_LEVEL=CRITICAL
 # This keeps mem0's files in the folder of its check, instead of the home directory.
 export MEM0_DIR=mem0
+# Otherwise, Spark announces an external address of the machine.
+export SPARK_LOCAL_IP=127.0.0.1
 
 # install PROGRAM: installs the program into its folder of the cache, unless the same versions are already there.
 install() (

@@ -143,7 +143,7 @@ test("the editor completes names, and shows an error at its place", async (t) =>
     [")-[:SAI", "SAILS"],
     ["]->() RETURN p.bo", "born"],
     [", toUp", "toUpper"],
-    [", coll", "collect"],
+    [", colle", "collect"],
   ]) {
     await page.keyboard.type(typed);
     const selected = page.getByRole("option", { selected: true });

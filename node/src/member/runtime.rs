@@ -43,6 +43,8 @@ const POSITION_WITHIN: Duration = Duration::from_millis(500);
 const OBSERVED_WITHIN: Duration = Duration::from_millis(1_500);
 /// A starting member waits this long for the meta leader. It then reports the delay and tries again.
 const COME_UP_STEP: Duration = Duration::from_secs(5);
+/// A short wait is normal, because the first members start while their cluster is being founded.
+const WARN_OF_WAIT_AFTER: Duration = Duration::from_secs(3);
 /// A catalogue that is damaged is fetched from the others; they may have been started together with this member.
 const FETCHED_WITHIN: Duration = Duration::from_secs(30);
 const FETCH_AGAIN_AFTER: Duration = Duration::from_millis(500);
@@ -293,6 +295,7 @@ impl MemberRuntime {
         if process.member_cancel.run_until_cancelled(opened).await.is_none() {
             return;
         }
+        let began = Instant::now();
         let mut said = String::new();
         while !process.member_cancel.is_cancelled() {
             match self.try_come_up(&describe).await {
@@ -307,7 +310,7 @@ impl MemberRuntime {
                     return;
                 }
                 Err(NotUp::Removed) => return process.remove().await,
-                Err(NotUp::Yet(reason)) if reason == said => {}
+                Err(NotUp::Yet(reason)) if reason == said || began.elapsed() < WARN_OF_WAIT_AFTER => {}
                 Err(NotUp::Yet(reason)) => {
                     warn!(reason, "this member does not serve clients yet");
                     said = reason;

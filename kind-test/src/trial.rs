@@ -21,6 +21,7 @@ use crate::kubernetes::pods::Pods;
 use crate::kubernetes::reach::{self, Reach};
 use crate::kubernetes::resource::Resource;
 use crate::platform::Platform;
+use crate::process::Program;
 use crate::say::say;
 use crate::settings::{Installation, Settings};
 use crate::wait::{self, until};
@@ -226,6 +227,14 @@ impl Trial {
     /// Every acknowledged write is there. After a step that moves no data: reading the whole graph takes longer than most.
     pub async fn verify_writes(&mut self) -> Result<()> {
         writer::check::check(&self.database().await?, &self.ledger).await
+    }
+
+    /// Returns a `kotoba` command for this cluster.
+    pub async fn kotoba(&mut self, arguments: &[&str]) -> Result<Program> {
+        let address = self.address().await?;
+        Ok(Program::new(self.settings.binaries().join("kotoba"))
+            .args(["--cluster", &address])
+            .args(arguments))
     }
 
     /// Closes the way to a service that is about to go.

@@ -12,6 +12,7 @@ mod install;
 mod life;
 mod load;
 mod neighbour;
+mod new_features;
 mod node_loss;
 mod operator;
 mod placed;

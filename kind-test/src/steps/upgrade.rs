@@ -1,5 +1,6 @@
 //! A second cluster starts with a released build. It is rolled to this build, back, and forward again, and then the upgrade is
-//! finished. No request of the writer may fail. The cluster of the first release is also secured afterwards.
+//! finished. No request of the writer may fail. The cluster of the first release is also secured afterwards, and that of the third
+//! uses the new features.
 
 use std::time::Duration;
 
@@ -7,11 +8,12 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 
 use super::create::MEMBERS;
+use super::new_features;
 use crate::images::{self, Image};
 use crate::kubectl::Kubectl;
 use crate::kubernetes::namespaces;
 use crate::kubernetes::resource::State;
-use crate::process::{Program, last_lines};
+use crate::process::last_lines;
 use crate::say::say;
 use crate::trial::Trial;
 use crate::wait::{until, when_none};
@@ -77,7 +79,7 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
     );
     roll_to(trial, present).await?;
     can_go_back(trial, true).await?;
-    let created = kotoba(trial, &["query", &index]).await?.output(COMMAND_LIMIT).await?;
+    let created = trial.kotoba(&["query", &index]).await?.output(COMMAND_LIMIT).await?;
     let said = last_lines(&created);
     match release {
         Release::First => ensure!(
@@ -87,22 +89,28 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
         // The released build has to maintain this index after the rollback.
         Release::Second | Release::Third => ensure!(created.status.success(), "an index was refused:{said}"),
     }
+    if matches!(release, Release::Third) {
+        new_features::are_refused(trial).await?;
+    }
     roll_to(trial, released).await?;
     roll_to(trial, present).await?;
     let finish = format!("exec {NAME}-0 -- /kotoba upgrade finish");
     say(Kubectl::find(trial).await?.run(&finish).await?);
     can_go_back(trial, false).await?;
     for statement in [index.as_str(), "CALL db.awaitIndexes(60)"] {
-        kotoba(trial, &["query", statement]).await?.run(COMMAND_LIMIT).await?;
+        trial.kotoba(&["query", statement]).await?.run(COMMAND_LIMIT).await?;
     }
     writer.wait_for_more(40).await?;
-    let checked = kotoba(trial, &["index", "check"]).await?.run(COMMAND_LIMIT).await?;
+    let checked = trial.kotoba(&["index", "check"]).await?.run(COMMAND_LIMIT).await?;
     ensure!(checked.contains("index_"), "the index was not checked: {checked}");
     say(trial
         .resource()
         .wait_for_reason(("TLSReady", "True", "Valid"), ROLL_LIMIT)
         .await?);
     writer.wait_for_more(40).await?;
+    if matches!(release, Release::Third) {
+        new_features::work(trial).await?;
+    }
     trial.finish_unharmed(writer, "the upgrade").await?;
     trial.verify_writes().await?;
     match release {
@@ -136,11 +144,4 @@ async fn can_go_back(trial: &Trial, expected: bool) -> Result<()> {
         .await?;
     say(state.status()["upgrade"]["message"].to_string());
     Ok(())
-}
-
-async fn kotoba(trial: &mut Trial, arguments: &[&str]) -> Result<Program> {
-    let address = trial.address().await?;
-    Ok(Program::new(trial.settings.binaries().join("kotoba"))
-        .args(["--cluster", &address])
-        .args(arguments))
 }

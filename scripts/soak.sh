@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-parts=(model simulation planted-faults faults fuzz conformance oracle migration programs histories regions large-moves large-transactions kubernetes oldest-kubernetes backups large-graph neighbours)
+parts=(model simulation planted-faults faults fuzz conformance oracle migration programs histories regions large-moves large-transactions kubernetes oldest-kubernetes backups large-graph neighbours endurance)
 
 soak_model() {
   model() {
@@ -127,6 +127,11 @@ soak_large-graph() {
 
 soak_neighbours() {
   measure neighbours
+}
+
+soak_endurance() {
+  scripts/build-release.sh bin kotoba
+  node/tests/endurance/run.sh bin/kotoba
 }
 
 # Each part runs in a process of its own, because `set -e` has no effect in a function whose result is tested.

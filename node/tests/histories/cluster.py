@@ -32,10 +32,11 @@ class Member:
         self.client_address = f"{host}:7700"
         self.bolt_uri = f"bolt://{host}:7687"
         self.log = folder / f"{name}.log"
+        self.data_directory = folder / name
         self.is_paused = False
         self._process: subprocess.Popen[bytes] | None = None
         self._command = [str(binary), "serve", "--node-id", name, "--address", self.peer_address]
-        self._command += ["--data-dir", str(folder / name), *flags]
+        self._command += ["--data-dir", str(self.data_directory), *flags]
         self._place = place
 
     def start(self) -> None:
@@ -49,6 +50,10 @@ class Member:
             self._process.wait()
             self._process = None
             self.is_paused = False
+
+    def process_id(self) -> int:
+        assert self._process is not None
+        return self._process.pid
 
     def set_paused(self, is_paused: bool) -> None:
         assert self._process is not None

@@ -33,9 +33,9 @@ impl Neo4jVersion {
         })
     }
 
-    /// A version that the administrator has chosen applies to every client.
+    /// The exception also holds for a chosen version, so that an upgraded cluster can behave exactly like a new one.
     pub(crate) fn for_client(self, needs_neo4j_5: bool) -> Self {
-        Neo4jVersion(self.0.or(needs_neo4j_5.then_some(OLDER)))
+        Neo4jVersion(needs_neo4j_5.then_some(OLDER).or(self.0))
     }
 
     pub fn setting(self) -> &'static str {

@@ -65,7 +65,7 @@ fn the_settings_choose_the_reported_version_and_the_default_language() {
             };
             let cluster = Cluster::with(pace, 1, 1).await;
             assert_reports(&cluster, 1, reported);
-            assert_tells_agent(&cluster, "liquibase-neo4j/4.27.0.1", reported);
+            assert_tells_agent(&cluster, "liquibase-neo4j/4.27.0.1", "5.26.0");
             let bolt = &mut Bolt::connect(cluster.bolt(1));
             bolt.query("CREATE (:A {k: 1})");
             let types = "CALL db.schema.nodeTypeProperties() YIELD propertyTypes";

@@ -4,7 +4,7 @@ use std::mem;
 use std::ops::{Range, RangeInclusive};
 
 use kotoba_graph::id::{EntityId, Slot};
-use kotoba_graph::schema::{Digest, Indexed, Method};
+use kotoba_graph::schema::{Definition, Digest, Indexed, Method, Quantization, Search};
 
 use crate::best::Hit;
 use crate::rows::Rows;
@@ -51,6 +51,7 @@ impl Segment {
 /// Adds rows to [`Rows`], a segment at a time.
 pub struct Builder {
     method: Method,
+    quantization: Quantization,
     ids: Vec<EntityId>,
     digests: Vec<Digest>,
     locators: Vec<Vec<u8>>,
@@ -69,12 +70,21 @@ impl Builder {
     pub fn new(method: Method) -> Self {
         Builder {
             method,
+            quantization: Quantization::default(),
             ids: Vec::new(),
             digests: Vec::new(),
             locators: Vec::new(),
             content: None,
             input_bytes: 0,
             finished_weight: 0,
+        }
+    }
+
+    #[must_use]
+    pub fn with_options_of(self, definition: &Definition) -> Self {
+        Builder {
+            quantization: definition.search().map(Search::quantization).unwrap_or_default(),
+            ..self
         }
     }
 
@@ -114,7 +124,7 @@ impl Builder {
         let (content, content_bytes) = match self.content.take() {
             None => return,
             Some(ContentBuilder::Vectors(vectors)) => {
-                let vectors = vectors.finish();
+                let vectors = vectors.finish(self.quantization);
                 let bytes = vectors.bytes();
                 (Content::Vectors(vectors), bytes)
             }

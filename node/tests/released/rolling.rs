@@ -130,6 +130,7 @@ fn members_of_level_2_are_rolled_to_this_build_and_back_and_finished_under_a_wri
                       OPTIONS {indexConfig: {`fulltext.analyzer`: 'german'}}";
         let of_level_3 = [
             german,
+            "CREATE VECTOR INDEX FOR (t:Typed) ON t.e OPTIONS {indexConfig: {`vector.quantization.type`: 'none'}}",
             "CREATE DATABASE shop",
             "CREATE ROLE clerk",
             "CREATE (:Typed {e: vector([1], 1, INT8)})",

@@ -139,8 +139,9 @@ impl<'a> Binder<'a> {
         }));
         self.add_conjuncts(pattern.filter.as_ref(), graph)?;
         // A search avoids the cycles among the links that it follows. A condition finds those that span several searches.
+        let is_one_repetition = matches!(&pattern.hops[..], [(edge, _)] if edge.length.is_some());
         let is_one_search = pattern.selector.is_some()
-            || matches!(&pattern.hops[..], [(edge, _)] if edge.length.is_some() && pattern.shortest.is_none() && graph.columns.contains(&placed.edges[0]));
+            || (is_one_repetition && pattern.shortest.is_none() && graph.columns.contains(&placed.edges[0]));
         if pattern.mode == Some(PathMode::Acyclic) && !is_one_search {
             graph.conditions.push(Expr::Function(&IS_ACYCLIC, vec![placed.path()]));
         }

@@ -262,14 +262,14 @@ pub fn string(token: Token) -> Result<String> {
         let (character, length) = match escape.as_bytes().first() {
             Some(same @ (b'\\' | b'\'' | b'"' | b'`')) => (char::from(*same), 1),
             Some(brace @ (b'{' | b'}')) if token.kind == Kind::Text => (char::from(*brace), 1),
-Some(b'b') => ('\u{8}', 1),
+            Some(b'b') => ('\u{8}', 1),
             Some(b'f') => ('\u{c}', 1),
             Some(b'n') => ('\n', 1),
             Some(b'r') => ('\r', 1),
             Some(b't') => ('\t', 1),
             Some(b'u' | b'U') => unicode(escape).ok_or_else(|| {
-                let message =
-                    "\\u must be followed by the four hexadecimal digits of a character, and \\U by eight; write a backslash as \\\\";
+                let message = "\\u must be followed by the four hexadecimal digits of a character, and \\U by eight; \
+                               write a backslash as \\\\";
                 Error::syntax(token.offset, "InvalidUnicodeLiteral", message)
             })?,
             _ => ('\\', 0),

@@ -56,7 +56,8 @@ impl Memory {
     pub fn search(&self, entries: &SlotScan, question: &[u8]) -> Answer {
         let question = Question::decode(question).unwrap();
         let (rule, definition) = (self.schema.rule(question.index).unwrap(), &question.definition);
-        let (mut rows, mut builder) = (Rows::default(), Builder::new(definition.search_method().unwrap()));
+        let mut rows = Rows::default();
+        let mut builder = Builder::new(definition.search_method().unwrap()).with_options_of(definition);
         for (entry, value) in self.all_in(&entries.range) {
             let bytes = &self.pairs[&rule.record_of_entry(&entry, &value).unwrap()];
             let record = match definition.of_edges {

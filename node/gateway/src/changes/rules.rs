@@ -90,8 +90,8 @@ impl Gateway {
         is_due: impl Fn(Applied) -> bool,
     ) -> Result<Arc<Schema>, Failure> {
         let mut source = Schema::decode(rules, &[]).map_err(refused)?;
-        if source.has_languages() {
-            self.check_level_of_languages()?;
+        if source.has_options_of_level_3() {
+            self.check_level_of_search_options()?;
         }
         if self.schemas.level() >= LEVEL_OF_SUBSTRINGS {
             source = source.with_substrings();

@@ -6,7 +6,9 @@ use kotoba_cypher::{Cell, Command, Counters, ErrorKind};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::schema::{Definition, Kind, Refusal, Rule, Schema, State};
 use kotoba_graph::value::{Properties, Value};
-use kotoba_state::meta::{Actions, LEVEL_OF_INDEXES, LEVEL_OF_LANGUAGES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SUBSTRINGS};
+use kotoba_state::meta::{
+    Actions, LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SEARCH_OPTIONS, LEVEL_OF_SUBSTRINGS,
+};
 use kotoba_transaction::ReadError;
 use tokio::time::Instant;
 
@@ -63,11 +65,12 @@ impl Gateway {
         Ok(counters)
     }
 
-    pub(crate) fn check_level_of_languages(&self) -> Result<(), Failure> {
-        if self.schemas.level() >= LEVEL_OF_LANGUAGES {
+    pub(crate) fn check_level_of_search_options(&self) -> Result<(), Failure> {
+        if self.schemas.level() >= LEVEL_OF_SEARCH_OPTIONS {
             return Ok(());
         }
-        let message = "the analyzers of European languages other than English cannot be used until the upgrade is finished: \
+        let message = "the analyzers of European languages other than English, and the quantization type and \
+            expansion factor of a vector index, cannot be used until the upgrade is finished: \
             see `kotoba upgrade status`";
         Err(Failure::new(code::LEVEL_TOO_LOW, message))
     }
@@ -79,8 +82,8 @@ impl Gateway {
         definition: &Definition,
         if_not_exists: bool,
     ) -> Result<bool, Failure> {
-        if definition.has_language() {
-            self.check_level_of_languages()?;
+        if definition.has_options_of_level_3() {
+            self.check_level_of_search_options()?;
         }
         let is_level_low = self.schemas.level() < LEVEL_OF_LARGE_SCHEMAS;
         let definition = &match self.schemas.level() >= LEVEL_OF_SUBSTRINGS {

@@ -203,9 +203,9 @@ impl Schema {
         self.rules.len() > MAX_RULES_OF_LEVEL_1 || self.rules.iter().any(is_new)
     }
 
-    /// Returns whether an index has an analyzer that needs format level 3.
-    pub fn has_languages(&self) -> bool {
-        self.rules.iter().any(|rule| rule.definition.has_language())
+    /// Returns whether an index has an analyzer or another option that needs format level 3.
+    pub fn has_options_of_level_3(&self) -> bool {
+        self.rules.iter().any(|rule| rule.definition.has_options_of_level_3())
     }
 
     /// The fences and markers of the versions that are not fenced yet, each with whether it is put or deleted.

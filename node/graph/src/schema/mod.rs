@@ -19,7 +19,7 @@ pub use entry::{Entry, Violation};
 pub use language::Language;
 pub use lookup::{Choice, Lookup, Shape};
 pub use property_types::{PropertyTypes, SCALAR_TYPES, scalar_type_of};
-pub use search::{Analyzer, Digest, Indexed, MAX_DIMENSIONS, Method, Search, Similarity};
+pub use search::{Analyzer, Digest, Indexed, MAX_DIMENSIONS, Method, Quantization, Search, Similarity};
 use serde::{Deserialize, Serialize};
 
 use self::by_label::ByLabel;

@@ -19,8 +19,8 @@ pub struct Search {
     /// An entity is indexed if it has the label of the definition, or one of these.
     pub more_labels: Vec<String>,
     pub method: Method,
-    /// These options of Neo4j are shown as they were given, and have no effect.
-    pub unused_options: BTreeMap<String, UnusedOption>,
+    /// These are the options that the method does not contain, by their names in Neo4j.
+    pub options: BTreeMap<String, StoredOption>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,9 +55,24 @@ pub enum Analyzer {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum UnusedOption {
+pub enum StoredOption {
     Boolean(bool),
     Integer(i64),
+    /// This holds the bits of a float. It needs format level 3, and so does the next variant.
+    Float(u64),
+    Quantization(Quantization),
+}
+
+/// How much of each coordinate a vector index keeps in memory.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Quantization {
+    /// It keeps 32 bits.
+    None,
+    /// It keeps 8 bits.
+    Scalar,
+    /// It keeps one bit.
+    #[default]
+    Binary,
 }
 
 /// The values that an entity has in a search index.
@@ -88,9 +103,12 @@ impl Definition {
         }
     }
 
-    /// Returns whether it has an analyzer that needs format level 3.
-    pub fn has_language(&self) -> bool {
-        matches!(self.search_method(), Some(Method::Text(Analyzer::Of(_))))
+    /// Returns whether it has an analyzer or another option that needs format level 3.
+    pub fn has_options_of_level_3(&self) -> bool {
+        let is_new = |option: &StoredOption| matches!(option, StoredOption::Float(_) | StoredOption::Quantization(_));
+        self.search().is_some_and(|search| {
+            matches!(search.method, Method::Text(Analyzer::Of(_))) || search.options.values().any(is_new)
+        })
     }
 
     /// Returns the definition that a cluster at format level 3 stores for a new index.
@@ -210,7 +228,7 @@ mod tests {
         let mut schema = Schema::default();
         for (name, mut search) in [("v", Search::of_vectors()), ("t", Search::of_texts())] {
             search.more_labels.push("B".to_owned());
-            search.unused_options = BTreeMap::from([("o".to_owned(), UnusedOption::Integer(1))]);
+            search.options = BTreeMap::from([("o".to_owned(), StoredOption::Integer(1))]);
             let definition = Definition {
                 kind: Kind::Search(Box::new(search)),
                 of_edges: false,

@@ -3,13 +3,15 @@
 use std::collections::BTreeMap;
 
 use super::Language;
-use super::search::{Analyzer, MAX_DIMENSIONS, Method, Search, Similarity, UnusedOption};
+use super::search::{Analyzer, MAX_DIMENSIONS, Method, Quantization, Search, Similarity, StoredOption};
 use crate::limits::shortened;
 use crate::value::{Properties, Value};
 
 const DIMENSIONS: &str = "vector.dimensions";
 const SIMILARITY: &str = "vector.similarity_function";
-const QUANTIZATION: &str = "vector.quantization.enabled";
+const IS_QUANTIZED: &str = "vector.quantization.enabled";
+const QUANTIZATION: &str = "vector.quantization.type";
+const EXPANSION_FACTOR: &str = "vector.default_search_expansion_factor";
 const ANALYZER: &str = "fulltext.analyzer";
 
 impl Analyzer {
@@ -66,36 +68,67 @@ impl Similarity {
     }
 }
 
+impl Quantization {
+    fn name(self) -> &'static str {
+        match self {
+            Quantization::None => "NONE",
+            Quantization::Scalar => "SCALAR",
+            Quantization::Binary => "BINARY",
+        }
+    }
+
+    fn named(name: &str) -> Option<Self> {
+        let all = [Quantization::None, Quantization::Scalar, Quantization::Binary];
+        all.into_iter().find(|known| known.name().eq_ignore_ascii_case(name))
+    }
+}
+
 impl Search {
     pub fn of_vectors() -> Self {
         let method = Method::Vector {
             dimensions: None,
             similarity: Similarity::Cosine,
         };
-        let unused_options = [
-            ("vector.hnsw.ef_construction", UnusedOption::Integer(100)),
-            ("vector.hnsw.m", UnusedOption::Integer(16)),
-            (QUANTIZATION, UnusedOption::Boolean(true)),
+        let options = [
+            ("vector.hnsw.ef_construction", StoredOption::Integer(100)),
+            ("vector.hnsw.m", StoredOption::Integer(16)),
+            (IS_QUANTIZED, StoredOption::Boolean(true)),
         ];
-        Self::new(method, &unused_options)
+        Self::new(method, &options)
     }
 
     pub fn of_texts() -> Self {
-        let unused_options = [("fulltext.eventually_consistent", UnusedOption::Boolean(false))];
-        Self::new(Method::Text(Analyzer::StandardNoStopWords), &unused_options)
+        let options = [("fulltext.eventually_consistent", StoredOption::Boolean(false))];
+        Self::new(Method::Text(Analyzer::StandardNoStopWords), &options)
     }
 
-    fn new(method: Method, unused_options: &[(&str, UnusedOption)]) -> Self {
-        let owned = unused_options.iter().map(|(name, value)| ((*name).to_owned(), *value));
+    fn new(method: Method, options: &[(&str, StoredOption)]) -> Self {
+        let owned = options.iter().map(|(name, value)| ((*name).to_owned(), *value));
         Search {
             more_labels: Vec::new(),
             method,
-            unused_options: owned.collect(),
+            options: owned.collect(),
         }
     }
 
     pub fn is_of_vectors(&self) -> bool {
         matches!(self.method, Method::Vector { .. })
+    }
+
+    /// `vector.quantization.enabled` is not consulted, because an upgrade must not multiply the memory of an index.
+    pub fn quantization(&self) -> Quantization {
+        match self.options.get(QUANTIZATION) {
+            Some(StoredOption::Quantization(quantization)) => *quantization,
+            _ => Quantization::default(),
+        }
+    }
+
+    /// A search looks for so many times as many neighbours as it returns.
+    pub fn expansion_factor(&self) -> f64 {
+        match self.options.get(EXPANSION_FACTOR) {
+            Some(StoredOption::Float(bits)) => f64::from_bits(*bits),
+            _ => 1.0,
+        }
     }
 
     /// Sets one option. The error says what is allowed.
@@ -116,26 +149,31 @@ impl Search {
                 let named = text.and_then(Similarity::named);
                 *similarity = named.ok_or_else(|| must_be("'cosine' or 'euclidean'"))?;
             }
-            // These two tune Neo4j's kind of index. They are checked, and have no effect here.
-            (Method::Vector { .. }, "vector.quantization.type") => match text.map(str::to_lowercase).as_deref() {
-                Some("none") => self.configure(QUANTIZATION, &false.into())?,
-                Some("scalar" | "binary") => self.configure(QUANTIZATION, &true.into())?,
-                _ => return Err(must_be("'none', 'scalar' or 'binary'")),
-            },
-            (Method::Vector { .. }, "vector.default_search_expansion_factor") => {
-                if !matches!(value, Value::Integer(1..=10_000) | Value::Float(1.0..=10_000.0)) {
-                    return Err(must_be("a number from 1 to 10,000"));
-                }
+            (Method::Vector { .. }, QUANTIZATION) => {
+                let named = text.and_then(Quantization::named);
+                let quantization = named.ok_or_else(|| must_be("'none', 'scalar' or 'binary'"))?;
+                self.options
+                    .insert(name.to_owned(), StoredOption::Quantization(quantization));
+                self.configure(IS_QUANTIZED, &(quantization != Quantization::None).into())?;
+            }
+            (Method::Vector { .. }, EXPANSION_FACTOR) => {
+                let factor = match *value {
+                    Value::Integer(factor @ 1..=10_000) => factor as f64,
+                    Value::Float(factor @ 1.0..=10_000.0) => factor,
+                    _ => return Err(must_be("a number from 1 to 10,000")),
+                };
+                self.options
+                    .insert(name.to_owned(), StoredOption::Float(factor.to_bits()));
             }
             (Method::Text(analyzer), ANALYZER) => {
                 *analyzer = Analyzer::named(text.ok_or_else(|| must_be("a string"))?)?
             }
-            _ => match (self.unused_options.get_mut(name), value) {
-                (Some(UnusedOption::Boolean(option)), Value::Boolean(value)) => *option = *value,
-                (Some(UnusedOption::Integer(option)), Value::Integer(value)) => *option = *value,
-                (Some(UnusedOption::Boolean(_)), _) => return Err(must_be("true or false")),
-                (Some(UnusedOption::Integer(_)), _) => return Err(must_be("an integer")),
-                (None, _) => {
+            _ => match (self.options.get_mut(name), value) {
+                (Some(StoredOption::Boolean(option)), Value::Boolean(value)) => *option = *value,
+                (Some(StoredOption::Integer(option)), Value::Integer(value)) => *option = *value,
+                (Some(StoredOption::Boolean(_)), _) => return Err(must_be("true or false")),
+                (Some(StoredOption::Integer(_)), _) => return Err(must_be("an integer")),
+                _ => {
                     let known = match self.method {
                         Method::Vector { .. } => format!("`{DIMENSIONS}` or `{SIMILARITY}`"),
                         Method::Text(_) | Method::Substrings => format!("`{ANALYZER}`"),
@@ -150,10 +188,12 @@ impl Search {
     /// Returns all options, including those that have their defaults.
     pub fn config(&self) -> Properties {
         let mut config = BTreeMap::new();
-        for (name, option) in &self.unused_options {
+        for (name, option) in &self.options {
             let value = match *option {
-                UnusedOption::Boolean(boolean) => Value::Boolean(boolean),
-                UnusedOption::Integer(integer) => Value::Integer(integer),
+                StoredOption::Boolean(boolean) => Value::Boolean(boolean),
+                StoredOption::Integer(integer) => Value::Integer(integer),
+                StoredOption::Float(bits) => Value::Float(f64::from_bits(bits)),
+                StoredOption::Quantization(quantization) => quantization.name().into(),
             };
             config.insert(name.clone(), value);
         }

@@ -9,6 +9,7 @@ use diskann_wide::arch::{Target1, dispatch1};
 use fixedbitset::FixedBitSet;
 use kotoba_graph::schema::Similarity;
 
+use super::distance::scale_of;
 use super::rotation::rotate;
 use super::{Neighbours, Offer, Vector};
 
@@ -90,13 +91,6 @@ impl Codes {
 fn word_of<T: Copy>(elements: &[T; WORD_BITS], is_set: impl Fn(T) -> bool) -> u64 {
     let bits = elements.iter().enumerate();
     bits.fold(0, |word, (bit, element)| word | u64::from(is_set(*element)) << bit)
-}
-
-fn scale_of(similarity: Similarity, vector: &Vector) -> f64 {
-    match similarity {
-        Similarity::Cosine => vector.length().recip(),
-        Similarity::Euclidean => 1.0,
-    }
 }
 
 fn centre_of(similarity: Similarity, dimensions: usize, vectors: &[(usize, Vector)]) -> Vec<f64> {

@@ -49,8 +49,16 @@ pub fn score(squared_distance: f64, similarity: Similarity) -> f64 {
     score.into()
 }
 
+/// Returns the factor that is applied to a vector before its distance is measured.
+pub(super) fn scale_of(similarity: Similarity, vector: &Vector) -> f64 {
+    match similarity {
+        Similarity::Cosine => vector.length().recip(),
+        Similarity::Euclidean => 1.0,
+    }
+}
+
 #[inline]
-fn sum_over_pairs(left: &[f32], right: &[f32], term: impl Fn(f64, f64) -> f64) -> f64 {
+pub(super) fn sum_over_pairs(left: &[impl Copy + Into<f64>], right: &[f32], term: impl Fn(f64, f64) -> f64) -> f64 {
     let (left_chunks, left_rest) = left.as_chunks::<LANES>();
     let (right_chunks, right_rest) = right.as_chunks::<LANES>();
     let mut sums = [0.0; LANES];

@@ -3,16 +3,18 @@
 mod codes;
 mod distance;
 mod rotation;
+mod scalars;
 
 use std::collections::BTreeMap;
 
 use fixedbitset::FixedBitSet;
 use kotoba_graph::query::Test;
-use kotoba_graph::schema::{Indexed, Similarity};
+use kotoba_graph::schema::{Indexed, Quantization, Similarity};
 use kotoba_graph::value::Value;
 
 use self::codes::Codes;
 pub use self::distance::{Vector, score};
+use self::scalars::Scalars;
 use crate::best::{Best, Hit};
 use crate::rows::Visible;
 use crate::segment::Content;
@@ -78,13 +80,14 @@ impl VectorsBuilder {
         bytes
     }
 
-    pub fn finish(self) -> Vectors {
+    pub fn finish(self, quantization: Quantization) -> Vectors {
         let similarity = self.similarity;
         let structure = |(dimensions, rows): (usize, Vec<(usize, Vector)>)| -> (usize, Box<dyn Neighbours>) {
-            if dimensions <= MAX_EXACT_DIMENSIONS || rows.len() <= MAX_EXACT_ROWS {
-                (dimensions, Box::new(Exact { similarity, rows }))
-            } else {
-                (dimensions, Box::new(Codes::new(similarity, dimensions, &rows)))
+            let is_small = dimensions <= MAX_EXACT_DIMENSIONS || rows.len() <= MAX_EXACT_ROWS;
+            match quantization {
+                Quantization::Binary if !is_small => (dimensions, Box::new(Codes::new(similarity, dimensions, &rows))),
+                Quantization::Binary | Quantization::None => (dimensions, Box::new(Exact { similarity, rows })),
+                Quantization::Scalar => (dimensions, Box::new(Scalars::new(similarity, &rows))),
             }
         };
         Vectors {
@@ -154,4 +157,77 @@ pub(crate) fn nearest(visible: Vec<Visible>, query: &[f32], filters: &[(usize, T
         }
     }
     best.into_hits()
+}
+
+#[cfg(test)]
+mod tests {
+    use rand::rngs::StdRng;
+    use rand::{Rng, SeedableRng};
+
+    use super::*;
+
+    const DIMENSIONS: usize = 1_001;
+    const ROWS: usize = 200;
+
+    fn random_vectors(scale: f32) -> Vec<Vec<f32>> {
+        let mut random = StdRng::seed_from_u64(1);
+        let vector = |_| {
+            (0..DIMENSIONS)
+                .map(|_| scale * random.random_range(-1.0..1.0))
+                .collect()
+        };
+        (0..ROWS).map(vector).collect()
+    }
+
+    fn build(similarity: Similarity, quantization: Quantization, vectors: &[Vec<f32>]) -> Vectors {
+        let mut builder = VectorsBuilder::new(similarity);
+        for (row, elements) in vectors.iter().cloned().enumerate() {
+            let filter_values = Vec::new();
+            builder.add(
+                row,
+                Indexed::Vector {
+                    elements,
+                    filter_values,
+                },
+            );
+        }
+        builder.finish(quantization)
+    }
+
+    #[test]
+    fn the_quantization_decides_the_bits_of_a_coordinate() {
+        let bits = |quantization| {
+            build(Similarity::Cosine, quantization, &random_vectors(1.0)).bytes() * 8 / (ROWS * DIMENSIONS)
+        };
+        assert_eq!(
+            [Quantization::None, Quantization::Scalar, Quantization::Binary].map(bits),
+            [32, 8, 1]
+        );
+    }
+
+    #[test]
+    fn the_bounds_of_scalars_are_close_and_always_hold() {
+        for similarity in [Similarity::Cosine, Similarity::Euclidean] {
+            for scale in [1e-30, 1.0, 1e37] {
+                let mut vectors = random_vectors(scale);
+                if similarity == Similarity::Euclidean {
+                    vectors[2].fill(0.0);
+                }
+                let query = Vector::new(vectors[1].clone());
+                let mut offered = 0;
+                let mut compare = |row: usize, bound: f64| {
+                    let exact = Vector::new(vectors[row].clone()).squared_distance(&query, similarity);
+                    assert!(
+                        bound <= exact && (row == 1 || bound > 0.98 * exact),
+                        "{bound} for {exact}"
+                    );
+                    offered += 1;
+                    f64::INFINITY
+                };
+                let built = build(similarity, Quantization::Scalar, &vectors);
+                built.by_dimensions[&DIMENSIONS].offer_candidates(&query, &(1..ROWS).collect(), &mut compare);
+                assert_eq!(offered, ROWS - 1);
+            }
+        }
+    }
 }

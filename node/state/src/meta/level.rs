@@ -60,8 +60,9 @@ pub const LEVEL_OF_BLOCKS: u32 = 3;
 pub const LEVEL_OF_SUMMARIES: u32 = 3;
 /// A new text index also has entries that searches for substrings use.
 pub const LEVEL_OF_SUBSTRINGS: u32 = 3;
-/// A full-text index can have the analyzer of a European language other than English.
-pub const LEVEL_OF_LANGUAGES: u32 = 3;
+/// A full-text index can have the analyzer of a European language other than English. A vector index can have a
+/// quantization type and an expansion factor.
+pub const LEVEL_OF_SEARCH_OPTIONS: u32 = 3;
 /// A cluster has several databases, roles with privileges, and issuers of tokens.
 pub const LEVEL_OF_DATABASES: u32 = 3;
 /// One member holds the projections of the graph algorithms for all others.

@@ -99,7 +99,7 @@ pub fn search(
         scan.since <= snapshot && cache.is_some_and(is_unchanged)
     };
 
-    let (mut rows, mut builder) = (cached.rows.clone(), Builder::new(loader.method));
+    let (mut rows, mut builder) = (cached.rows.clone(), loader.builder());
     let (mut since, mut blocked) = (Timestamp(0), Vec::new());
     for slot in slots(entries.first, last) {
         if let Some(scan) = cached.scans.get(slot).filter(|scan| holds(slot, scan)) {
@@ -162,6 +162,10 @@ struct Loaded {
 }
 
 impl Loader<'_> {
+    fn builder(&self) -> Builder {
+        Builder::new(self.method).with_options_of(self.definition)
+    }
+
     fn empty(&self) -> Arc<Cached> {
         Arc::new(Cached {
             definition: self.definition.clone(),
@@ -201,7 +205,7 @@ impl Loader<'_> {
     }
 
     fn advance(&self, kept: &Cached, cache: &dyn SearchCache, step: u64) -> Result<(Arc<Cached>, Slot), StoreError> {
-        let (mut cached, mut builder, mut last) = (kept.clone(), Builder::new(self.method), self.entries.last);
+        let (mut cached, mut builder, mut last) = (kept.clone(), self.builder(), self.entries.last);
         for slot in cached.rows.remove_wasteful() {
             cached.scans.set(slot, None);
         }

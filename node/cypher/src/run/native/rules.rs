@@ -142,6 +142,7 @@ fn config_text(search: &Search) -> String {
     let entry = |(name, value): (String, Value)| match value {
         Value::Boolean(boolean) => format!("`{name}`: {boolean}"),
         Value::Integer(integer) => format!("`{name}`: {integer}"),
+        Value::Float(float) => format!("`{name}`: {float:?}"),
         Value::String(text) => format!("`{name}`: '{text}'"),
         _ => unreachable!("an option has one of the types above"),
     };

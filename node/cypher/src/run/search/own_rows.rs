@@ -42,7 +42,8 @@ impl OwnRows {
             .0
             .get(&rule.id)
             .map(|(rows, _)| rows.clone());
-        let (mut rows, mut builder) = (kept.unwrap_or_default(), Builder::new(method));
+        let mut rows = kept.unwrap_or_default();
+        let mut builder = Builder::new(method).with_options_of(&rule.definition);
         rows.remove_wasteful();
         for position in rows.set_live(Slot::FIRST..=Slot::LAST, &names) {
             let ((record, entity), (id, digest)) = (&records[position], names[position]);

@@ -87,7 +87,9 @@ async fn give_nearest(call: &Invocation<'_>, index: &Index<'_>, count: i64, filt
     };
     let query = query_vector(call, dimensions, similarity)?;
     let is_huge = count > MAX_NEIGHBOURS as i64;
-    let count = if is_huge { MAX_NEIGHBOURS } else { count as usize };
+    let returned = count as usize;
+    let factor = index.rule.definition.search().map_or(1.0, Search::expansion_factor);
+    let count = MAX_NEIGHBOURS.min((count as f64 * factor).ceil() as usize);
     let ask = Ask::Nearest {
         vector: query.elements().to_vec(),
         filters,
@@ -125,7 +127,7 @@ async fn give_nearest(call: &Invocation<'_>, index: &Index<'_>, count: i64, filt
         nearest.extend(join(measured).await?.into_iter().flatten());
         nearest.sort_by(Hit::compare);
     }
-    for hit in nearest.iter().take(count) {
+    for hit in nearest.iter().take(returned) {
         let score = Datum::Float(score(hit.rank, similarity));
         call.give([index.entity_of(hit)?.into_datum(), score]).await?;
     }

@@ -97,6 +97,40 @@ fn codes_find_the_nearest_vectors_of_more_rows_than_one_request_builds() {
 }
 
 #[test]
+fn the_options_of_an_index_find_neighbours_that_one_bit_cannot_tell_apart() {
+    with_clients(1, |bolt, _| {
+        // The centre lies between two distant clusters, so all vectors of one cluster have nearly the same direction.
+        let vector = "[d IN range(1, 65) | CASE i % 4 WHEN 0 THEN -20 ELSE 20 END + sin(d * d * (i + 0.5))]";
+        for first in (0..3_000).step_by(500) {
+            let create = format!("UNWIND range({first}, {first} + 499) AS i CREATE (:P {{i: i, e: {vector}}})");
+            expect(bolt, &[(&create, "")]);
+        }
+        let start = format!("WITH 9001 AS i WITH {vector} AS q MATCH (n:P)");
+        let scan = format!("{start} RETURN n.i ORDER BY vector.similarity.euclidean(n.e, q) DESC LIMIT 50");
+        let search = format!("{start} SEARCH n IN (VECTOR INDEX v FOR q LIMIT 50) RETURN n.i");
+        let exact = query(bolt, &scan);
+        for (option, is_exact) in [
+            ("`vector.quantization.type`: 'BINARY'", false),
+            ("`vector.quantization.type`: 'SCALAR'", true),
+            ("`vector.quantization.type`: 'NONE'", true),
+            ("`vector.default_search_expansion_factor`: 60.5", true),
+        ] {
+            let create = format!(
+                "CREATE VECTOR INDEX v FOR (n:P) ON n.e \
+                 OPTIONS {{indexConfig: {{`vector.similarity_function`: 'euclidean', {option}}}}}"
+            );
+            let shown =
+                format!("SHOW VECTOR INDEXES YIELD createStatement RETURN createStatement CONTAINS \"{option}\"");
+            expect(bolt, &[(&create, ""), (&shown, "true")]);
+            let found = query(bolt, &search);
+            assert_eq!(found.split("; ").count(), 50, "{option}: {found}");
+            assert_eq!(found == exact, is_exact, "{option}: {found}");
+            expect(bolt, &[("DROP INDEX v", "")]);
+        }
+    });
+}
+
+#[test]
 fn of_two_transactions_that_find_nothing_and_create_one_fails() {
     with_clients(PARTITIONS, |one, other| {
         assert_eq!(query(one, "CREATE FULLTEXT INDEX t FOR (n:P) ON EACH [n.t]"), "");

@@ -43,7 +43,7 @@ ignored_tests() {
 }
 
 soak_faults() {
-  KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick} scripts/build-release.sh bin kotoba
+  scripts/build-release.sh bin kotoba
   KOTOBA_BINARY=$PWD/bin/kotoba ignored_tests --test-threads=2 --skip conformance:: --skip cypher::oracle:: --skip real_neo4j --skip large_move:: \
     --skip scale_out:: --skip the_data_of_a_release_is_made --skip large_transactions_ --skip seeds::
 }
@@ -96,7 +96,8 @@ soak_large-transactions() {
 }
 
 kind_test() {
-  KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick} scripts/build-release.sh bin kotoba kind-test
+  scripts/build-release.sh bin kotoba
+  KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick} scripts/build-release.sh bin kind-test
   bin/kind-test run "$@"
 }
 

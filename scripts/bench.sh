@@ -25,5 +25,11 @@ neo4j=
 if [[ $* != *--neo4j* ]] && command -v java >/dev/null && command -v mvn >/dev/null; then
   neo4j=bench/peers/neo4j.sh
 fi
-exec "${CARGO_TARGET_DIR:-target}/$profile/kotoba-bench" ${etcd:+--etcd "$etcd"} ${neo4j:+--neo4j "$neo4j"} \
+# The results name the last commit that changed the database, so that all sections of one build show the same one.
+sources=(node proto temporal tls Cargo.toml Cargo.lock ':!*/tests/*')
+commit=
+if [[ $* != *--kotoba* && $* != *--commit* ]] && git diff --quiet HEAD -- "${sources[@]}" 2>/dev/null; then
+  commit=$(git log -1 --format=%h -- "${sources[@]}")
+fi
+exec "${CARGO_TARGET_DIR:-target}/$profile/kotoba-bench" ${commit:+--commit "$commit"} ${etcd:+--etcd "$etcd"} ${neo4j:+--neo4j "$neo4j"} \
   ${postgres:+--postgres "$(dirname "$(readlink -f "$postgres")")"} "$@"

@@ -16,7 +16,7 @@ const BLOCK_BYTES: u64 = 512;
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Conditions {
     pub machine: String,
-    /// This is the first line of `kotoba --version`.
+    /// This is the first line of `kotoba --version`, followed by the commit if that is known.
     pub kotoba: String,
     /// Each other database that was installed has the first line of its `--version` here.
     pub peers: Vec<String>,
@@ -73,7 +73,12 @@ fn machine() -> Result<String> {
         .nth(1)
         .and_then(|text| text.parse::<u64>().ok());
     let gib = kib.context("/proc/meminfo has another form")? / (1 << 20);
-    Ok(format!("{cores} cores, {gib} GiB, Linux {}", kernel.trim()))
+    let processors = std::fs::read_to_string("/proc/cpuinfo").context("reading /proc/cpuinfo")?;
+    let model = processors
+        .lines()
+        .find_map(|line| line.strip_prefix("model name")?.split_once(": "));
+    let model = model.map_or(std::env::consts::ARCH, |(_, name)| name);
+    Ok(format!("{cores} cores ({model}), {gib} GiB, Linux {}", kernel.trim()))
 }
 
 fn version(program: &Path, flag: &str) -> Result<String> {

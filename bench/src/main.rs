@@ -7,13 +7,11 @@ mod bulk;
 mod cell;
 mod certificates;
 mod changes;
-mod contention;
 mod creates;
 mod cypher;
 mod delay;
 mod failover;
 mod goals;
-mod growth;
 mod headlines;
 mod idle;
 mod interrupt;
@@ -24,11 +22,9 @@ mod members;
 mod memory_limit;
 mod neighbours;
 mod neo4j;
-mod open;
 mod operation;
 mod page;
 mod part;
-mod partitions;
 mod peer;
 mod plot;
 mod process;
@@ -72,6 +68,9 @@ struct Args {
     /// The binary `kotoba`, a release build
     #[arg(long, default_value = "bin/kotoba")]
     kotoba: PathBuf,
+    /// The commit from which that binary was built; the results record it
+    #[arg(long)]
+    commit: Option<String>,
     /// The binary `etcd`; without it only KotobaDB is measured
     #[arg(long)]
     etcd: Option<PathBuf>,
@@ -156,7 +155,10 @@ async fn run(args: Args) -> Result<()> {
         sizes: args.sizes.sizes(),
     };
     std::fs::create_dir_all(&settings.data_dir).context("making the data folder")?;
-    let conditions = machine::describe(&settings)?;
+    let mut conditions = machine::describe(&settings)?;
+    if let Some(commit) = args.commit {
+        conditions.kotoba += &format!(" ({commit})");
+    }
     let (mut failed, mut missed) = (Vec::new(), Vec::new());
     for part in args.only {
         eprintln!("kotoba-bench: {part}");

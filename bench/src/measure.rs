@@ -18,17 +18,11 @@ pub struct Drive {
     pub clients: u16,
     /// Records that one operation makes or reads.
     pub records: u64,
-    /// None: each client sends when it has been answered.
-    pub rate_per_s: Option<u32>,
 }
 
 impl Drive {
     pub fn closed(clients: u16) -> Self {
-        Drive {
-            clients,
-            records: 1,
-            rate_per_s: None,
-        }
+        Drive { clients, records: 1 }
     }
 }
 
@@ -40,7 +34,7 @@ where
     let pace = |duration| Pace {
         clients: how.clients,
         duration,
-        rate_per_s: how.rate_per_s,
+        rate_per_s: None,
     };
     let stop = CancellationToken::new();
     drive(work.clone(), &pace(settings.duration / 5), &stop, |_, _| {}).await;

@@ -142,12 +142,12 @@ mod tests {
     fn a_goal_that_was_not_measured_is_not_said_to_be_reached() {
         let reports = Reports(vec![
             (Part::Failover, report("Failover", "2 cores", None)),
-            (Part::Open, report("Open loop", "2 cores", Some(1.25))),
+            (Part::Neighbours, report("Greedy neighbours", "2 cores", Some(1.25))),
         ]);
         let page = text(&reports, ".");
         assert!(page.contains("\n## Failover\n\nMembers are killed.\n"));
         assert!(page.contains("| [Failover](#failover) | gap | ≤ 1.5 | - | not measured |"));
-        assert!(page.contains("| [Open loop](#open-loop) | gap | ≤ 1.5 | 1.25 | reached |"));
+        assert!(page.contains("| [Greedy neighbours](#greedy-neighbours) | gap | ≤ 1.5 | 1.25 | reached |"));
     }
 
     #[test]
@@ -155,7 +155,7 @@ mod tests {
         let reports = Reports(vec![
             (Part::Failover, report("Failover", "2 cores", None)),
             (Part::Idle, report("Idle", "8 cores", None)),
-            (Part::Open, report("Open loop", "2 cores", None)),
+            (Part::Neighbours, report("Greedy neighbours", "2 cores", None)),
         ]);
         let page = text(&reports, ".");
         assert_eq!(page.matches("2 cores").count(), 1);

@@ -6,13 +6,13 @@ use clap::ValueEnum;
 use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
-    algorithms, backups, bulk, changes, contention, creates, cypher, failover, growth, idle, load, neighbours, open,
-    partitions, recovery, regions, request_cost, search, splits, stream, tls, traversal, workload, writers,
+    algorithms, backups, bulk, changes, creates, cypher, failover, idle, load, neighbours, recovery, regions,
+    request_cost, search, splits, stream, tls, traversal, workload, writers,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Part {
-    /// Fourteen classes of Cypher statements on a social graph, compared with Neo4j
+    /// Classes of Cypher statements on a social graph, compared with Neo4j
     Workload,
     /// Many clients that write to new clusters of three and five members, compared with a warm Neo4j
     Writes,
@@ -32,8 +32,6 @@ pub enum Part {
     Algorithms,
     /// Creates, updates, batches, edges and reads, compared with etcd
     Creates,
-    /// Updates of nodes that many clients share
-    Contention,
     /// Cypher transactions that compete for the same nodes, compared with Neo4j
     Writers,
     /// Traversals of one to three hops
@@ -52,14 +50,8 @@ pub enum Part {
     RequestCost,
     /// CPU and memory use of idle members
     Idle,
-    /// The cost of a create by the number of partitions
-    Partitions,
     /// How soon a member with much data serves again after a kill
     Recovery,
-    /// Creates that arrive at a fixed rate
-    Open,
-    /// Creates, reads and edges as clients, nodes or the graph grow
-    Growth,
     /// `kotoba load` of a large file
     Load,
     /// Loading a large graph and deleting a tenth of it while other clients work
@@ -76,7 +68,7 @@ pub enum Part {
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 30] = [
+    pub const ALL: [Part; 26] = [
         Part::Workload,
         Part::Writes,
         Part::Members,
@@ -88,7 +80,6 @@ impl Part {
         Part::Algorithms,
         Part::Cypher,
         Part::Creates,
-        Part::Contention,
         Part::Writers,
         Part::Traversal,
         Part::Failover,
@@ -97,10 +88,7 @@ impl Part {
         Part::Splits,
         Part::RequestCost,
         Part::Idle,
-        Part::Partitions,
         Part::Recovery,
-        Part::Open,
-        Part::Growth,
         Part::Load,
         Part::Bulk,
         Part::Neighbours,
@@ -112,7 +100,6 @@ impl Part {
     pub async fn measure(self, settings: &Settings) -> Result<Report> {
         match self {
             Part::Creates => creates::measure(settings).await,
-            Part::Contention => contention::measure(settings).await,
             Part::Traversal => traversal::measure(settings).await,
             Part::Cypher => cypher::measure(settings).await,
             Part::Failover => failover::measure(settings).await,
@@ -121,10 +108,7 @@ impl Part {
             Part::Splits => splits::measure(settings).await,
             Part::RequestCost => request_cost::measure(settings).await,
             Part::Idle => idle::measure(settings).await,
-            Part::Partitions => partitions::measure(settings).await,
             Part::Recovery => recovery::measure(settings).await,
-            Part::Open => open::measure(settings).await,
-            Part::Growth => growth::measure(settings).await,
             Part::Bulk => bulk::measure(settings).await,
             Part::Neighbours => neighbours::measure(settings).await,
             Part::Backups => backups::measure(settings).await,

@@ -48,8 +48,6 @@ pub struct Sizes {
     pub changed: u64,
     pub idle: Duration,
     pub recovery_mib: u64,
-    pub entities: u64,
-    pub degree: u64,
     pub load: u64,
     pub bulk_nodes: u64,
     pub workload_percent: u64,
@@ -78,12 +76,6 @@ pub struct SizeArgs {
     /// Recovery: text that a member has before it is killed, in MiB [default: 1024, quick 32]
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=65_536))]
     recovery_mib: Option<u64>,
-    /// Growth: largest number of nodes, in powers of ten from 10,000 [default: 10000000, quick 10000]
-    #[arg(long, value_parser = clap::value_parser!(u64).range(10_000..=100_000_000))]
-    entities: Option<u64>,
-    /// Growth: largest number of edges of one node, in powers of ten from 10 [default: 1000000, quick 1000]
-    #[arg(long, value_parser = clap::value_parser!(u64).range(10..=10_000_000))]
-    degree: Option<u64>,
     /// Load: rows of the file [default: 10000000, quick 200000]
     #[arg(long, value_parser = clap::value_parser!(u64).range(100_000..=100_000_000))]
     load_rows: Option<u64>,
@@ -112,8 +104,6 @@ impl SizeArgs {
             changed,
             idle,
             recovery_mib,
-            entities,
-            degree,
             load,
             bulk_nodes,
             workload_percent,
@@ -127,8 +117,6 @@ impl SizeArgs {
             changed: self.changed_nodes.unwrap_or(changed),
             idle: self.idle_seconds.map_or(idle, Duration::from_secs),
             recovery_mib: self.recovery_mib.unwrap_or(recovery_mib),
-            entities: self.entities.unwrap_or(entities),
-            degree: self.degree.unwrap_or(degree),
             load: self.load_rows.unwrap_or(load),
             bulk_nodes: self.bulk_nodes.unwrap_or(bulk_nodes),
             workload_percent: self.workload_percent.unwrap_or(workload_percent),
@@ -146,8 +134,6 @@ impl Sizes {
         changed: 100_000,
         idle: Duration::from_secs(20),
         recovery_mib: 1_024,
-        entities: 10_000_000,
-        degree: 1_000_000,
         load: 10_000_000,
         bulk_nodes: 3_000_000,
         workload_percent: 100,
@@ -162,8 +148,6 @@ impl Sizes {
         changed: 10_000,
         idle: Duration::from_secs(3),
         recovery_mib: 32,
-        entities: 10_000,
-        degree: 1_000,
         load: 200_000,
         bulk_nodes: 300_000,
         workload_percent: 5,

@@ -109,7 +109,7 @@ impl<'a> Database<'a> {
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let home = TempDir::new_in(&settings.data_dir)?;
     let neo4j = match &settings.programs.neo4j {
-        Some(script) => Some([neo4j::start(script, home.path()).await?]),
+        Some(script) => Some([neo4j::start_newest(script, home.path()).await?]),
         None => None,
     };
     let mut databases = Vec::new();
@@ -152,7 +152,7 @@ fn row(load: &str, database: &str) -> String {
 
 fn report(settings: &Settings, rates: &Table) -> Report {
     let about = format!(
-        "Neo4j 5.26 Community and three new clusters hold 20,000 users with a story and four friendships each. Two clusters \
+        "Neo4j 2026.08 Community and three new clusters hold 20,000 users with a story and four friendships each. Two clusters \
          have the defaults, and one was founded with 16 partitions. \
          They take turns, after Neo4j has run all loads for {} s. Every statement is a transaction of its own. An import \
          merges 50 new people and 5 shared cities in each statement. In the mix, 90 % of the statements are short reads. The \

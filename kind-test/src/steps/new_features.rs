@@ -1,35 +1,42 @@
 //! Uses the features of format level 3 on a cluster that an earlier release has founded.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
+use serde_json::json;
 
+use super::create::MEMBERS;
+use crate::database::Database;
+use crate::kubectl::Kubectl;
 use crate::process::last_lines;
 use crate::say::say;
 use crate::trial::Trial;
+use crate::wait::{until, when_none};
 
 const COMMAND_LIMIT: Duration = Duration::from_secs(90);
+const CHANGE_LIMIT: Duration = Duration::from_secs(420);
 
 /// These statements store something that earlier releases cannot read.
 const CHANGES: [&str; 4] = [
-    "CREATE DATABASE shop",
+    "CREATE DATABASE depot",
     "CREATE ROLE clerk",
     "CREATE FULLTEXT INDEX names FOR (n:Ware) ON EACH [n.name] OPTIONS {indexConfig: {`fulltext.analyzer`: 'german'}}",
     "CREATE (:Ware {name: 'Tassen', id: uuid(1, 2), shape: vector([3, 4], 2, INT8)})-[:FITS]->(:Ware {name: 'Teller'})",
 ];
 
 const PREPARATIONS: [&str; 5] = [
-    "GRANT ACCESS ON DATABASE shop TO clerk",
-    "USE shop CREATE (:Ware {name: 'Tee'})",
+    "GRANT ACCESS ON DATABASE depot TO clerk",
+    "USE depot CREATE (:Ware {name: 'Tee'})",
     "CREATE TEXT INDEX FOR (n:Ware) ON (n.name)",
     "CREATE VECTOR INDEX shapes FOR (n:Ware) ON n.shape",
     "CALL db.awaitIndexes(60)",
 ];
 
 /// Each of these statements returns one row, in which `holds` is true.
-const FACTS: [&str; 10] = [
-    "USE shop MATCH (n) RETURN collect(n.name) = ['Tee'] AS holds",
-    "SHOW ROLE clerk PRIVILEGES YIELD graph RETURN graph = 'shop' AS holds",
+const FACTS: [&str; 11] = [
+    "USE depot MATCH (n) RETURN collect(n.name) = ['Tee'] AS holds",
+    "SHOW ROLE clerk PRIVILEGES YIELD graph RETURN graph = 'depot' AS holds",
     "CALL db.index.fulltext.queryNodes('names', 'Tasse') YIELD node RETURN node.id = uuid(1, 2) AS holds",
     "MATCH (n:Ware) WHERE n.name CONTAINS 'elle' RETURN n.name = 'Teller' AS holds",
     "MATCH (n:Ware) SEARCH n IN (VECTOR INDEX shapes FOR [1, 1] LIMIT 1) RETURN n.shape = vector([3, 4], 2, INT8) AS holds",
@@ -37,7 +44,8 @@ const FACTS: [&str; 10] = [
     "CALL gds.graph.project('wares', 'Ware', 'FITS') YIELD nodeCount RETURN nodeCount = 2 AS holds",
     "CALL gds.wcc.stats('wares') YIELD componentCount RETURN componentCount = 1 AS holds",
     "CALL kotoba.statementStatistics() YIELD calls RETURN sum(calls) > 0 AS holds",
-    "CALL dbms.components() YIELD versions RETURN versions = ['5.26.0'] AS holds",
+    "CALL gds.graph.drop('wares') YIELD nodeCount RETURN nodeCount = 2 AS holds",
+    "MATCH (n:Ware) FILTER n.id IS NULL RETURN s'{n.name}!' AS text NEXT RETURN text = 'Teller!' AS holds",
 ];
 
 /// Checks that nothing can prevent a rollback before the upgrade is finished.
@@ -57,11 +65,63 @@ pub async fn work(trial: &mut Trial) -> Result<()> {
     for statement in CHANGES.into_iter().chain(PREPARATIONS) {
         trial.kotoba(&["query", statement]).await?.run(COMMAND_LIMIT).await?;
     }
-    for statement in FACTS {
+    check_facts(trial, "5.26.0").await?;
+    wait_for_converted_files(trial).await?;
+    change_settings(trial).await?;
+    move_to_new_volume(trial).await?;
+    // Each of five members lacks some partitions, and reads them through its cache.
+    trial.resource().edit(&json!({"spec": {"replicas": 5}})).await?;
+    trial.wait_until_whole(5, CHANGE_LIMIT).await?;
+    check_facts(trial, "2026.08.0").await?;
+    say("the features of the new format level work");
+    Ok(())
+}
+
+async fn check_facts(trial: &mut Trial, neo4j_version: &str) -> Result<()> {
+    let version =
+        format!("CALL dbms.components() YIELD versions RETURN versions = ['{neo4j_version}'] AS holds LIMIT 1");
+    for statement in FACTS.into_iter().chain([version.as_str()]) {
         let query = trial.kotoba(&["query", "--output", "json", statement]).await?;
         let rows = query.run(COMMAND_LIMIT).await?;
         ensure!(rows.trim() == r#"{"holds":true}"#, "`{statement}` returned {rows:?}");
     }
-    say("the features of the new format level work");
     Ok(())
+}
+
+async fn wait_for_converted_files(trial: &Trial) -> Result<()> {
+    let kubectl = Kubectl::find(trial).await?;
+    let command = format!("exec {}-0 -- /kotoba upgrade status", trial.installation.cluster);
+    until("converted state files", CHANGE_LIMIT, || async {
+        let status = kubectl.run(&command).await?;
+        Ok(when_none(status.contains("not yet converted").then_some(status)))
+    })
+    .await
+}
+
+/// Chooses the behaviour that a new cluster has by default.
+async fn change_settings(trial: &mut Trial) -> Result<()> {
+    let config = json!({"leaders": "Gathered", "neo4jVersion": "2026.08.0"});
+    trial.resource().edit(&json!({"spec": {"config": config}})).await?;
+    trial.wait_until_whole(MEMBERS, CHANGE_LIMIT).await?;
+    let database = trial.database().await?;
+    until("gathered leaders", CHANGE_LIMIT, || async {
+        let partitions = database.status().await?.partitions;
+        let leaders = BTreeSet::from_iter(partitions.iter().map(|partition| partition.leader_member_id));
+        Ok(when_none(
+            (leaders.len() > 1).then(|| format!("the leaders are {leaders:?}")),
+        ))
+    })
+    .await
+}
+
+async fn move_to_new_volume(trial: &mut Trial) -> Result<()> {
+    Kubectl::plugin(trial)?
+        .run(&format!("move {}-1", trial.installation.cluster))
+        .await?;
+    let cluster = trial.resource();
+    cluster
+        .wait_for_reason(("VolumesHealthy", "False", "Moving"), COMMAND_LIMIT)
+        .await?;
+    cluster.wait_for("Ready", "True", CHANGE_LIMIT).await?;
+    trial.wait_until_whole(MEMBERS, CHANGE_LIMIT).await.map(drop)
 }

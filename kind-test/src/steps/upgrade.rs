@@ -115,7 +115,9 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
     trial.verify_writes().await?;
     match release {
         Release::First => super::secure::secure(trial).await,
-        Release::Second | Release::Third => Ok(()),
+        Release::Second => Ok(()),
+        // The next writer uses another database, so it needs a new record of acknowledged writes.
+        Release::Third => super::life::tenants::in_running_cluster(&mut trial.neighbour(NAME)?).await,
     }
 }
 

@@ -24,19 +24,40 @@ fn resource(trial: &Trial, kind: &str, name: &str) -> Resource {
     Resource::of_kind(&trial.kube, kind, trial.installation.namespace, name)
 }
 
-/// Applies the example of the manual before its cluster exists.
-pub async fn two_databases(trial: &mut Trial) -> Result<()> {
+async fn apply_example(trial: &Trial) -> Result<()> {
     let kubectl = Kubectl::find(trial).await?;
     let name = trial.installation.cluster;
     let example = std::fs::read_to_string(trial.settings.repository.join("docs/examples/tenants.yaml"))?;
     let file = trial.settings.scratch.join("tenants.yaml");
     std::fs::write(&file, example.replace("sample", name))?;
-    kubectl.run(&format!("apply -f {}", file.display())).await?;
+    kubectl.run(&format!("apply -f {}", file.display())).await.map(drop)
+}
+
+/// Applies the example of the manual before its cluster exists.
+pub async fn two_databases(trial: &mut Trial) -> Result<()> {
+    apply_example(trial).await?;
     let shop = resource(trial, "KotobaDatabase", "shop");
     expect(&shop, ("Ready", "False", "WaitingForCluster"), &["no KotobaCluster"]).await?;
     let mut spec = with_access();
     (spec["replicas"], spec["access"]) = (json!(3), json!({"serviceAccounts": true}));
     wait_until_ready(&apply(trial, spec).await?).await?;
+    use_example(trial).await
+}
+
+/// Turns logins on in a cluster that runs, and applies the example of the manual to it.
+pub async fn in_running_cluster(trial: &mut Trial) -> Result<()> {
+    let mut spec = with_access();
+    spec["access"] = json!({"serviceAccounts": true});
+    let cluster = trial.resource();
+    cluster.edit(&json!({"spec": spec})).await?;
+    expect(&cluster, ("AccessControlled", "True", "LoginRequired"), &[]).await?;
+    apply_example(trial).await?;
+    use_example(trial).await
+}
+
+async fn use_example(trial: &mut Trial) -> Result<()> {
+    let kubectl = Kubectl::find(trial).await?;
+    let name = trial.installation.cluster;
     kubectl
         .run("wait kdb,ku --all --for=condition=Ready --timeout=50s")
         .await?;

@@ -15,6 +15,12 @@ CHECKOUT = Path(__file__).resolve().parents[1]
 DOCS = CHECKOUT / "docs"
 # Code is matched too, so that text in it is not taken for a link.
 CODE_OR_LINK = re.compile(r"```.*?```|`[^`\n]*`|\]\((?P<path>[\w./-]+)(?P<anchor>#[^)]*)?\)", re.DOTALL)
+HEADING = re.compile(r"```.*?```|^#+ (?P<title>[^\n]*)", re.DOTALL | re.MULTILINE)
+
+
+def anchors(page: Path) -> set[str]:
+    titles = (heading["title"] for heading in HEADING.finditer(page.read_text()) if heading["title"])
+    return {"#" + re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in titles}
 
 
 def chapters(items: list[Any]) -> Iterator[dict[str, Any]]:
@@ -31,6 +37,8 @@ def with_redirected_links(text: str, page: Path, repository: str) -> str:
         target = (page.parent / link["path"]).resolve()
         if not target.exists():
             sys.exit(f"{page.relative_to(CHECKOUT)} links to {link['path']}, which does not exist")
+        if link["anchor"] and target.suffix == ".md" and link["anchor"] not in anchors(target):
+            sys.exit(f"{page.relative_to(CHECKOUT)} links to {link['path']}{link['anchor']}, but that page has no such heading")
         if target.is_file() and target.is_relative_to(DOCS):
             return link[0]
         return f"]({repository}/blob/main/{target.relative_to(CHECKOUT)}{link['anchor'] or ''})"

@@ -8,7 +8,7 @@
 :vary CALL @apoc.cypher.run('RETURN n AS x', {n: 'a'})
 :vary CALL @apoc.cypher.doIt('RETURN n AS x', {n: 'a'})
 :vary CALL @apoc.cypher.runWrite('RETURN n AS x', {n: 'a'})
-:vary CALL @apoc.cypher.runMany('RETURN $n AS x', {n: 'a'}, {statistics: false})
+:vary CALL @apoc.cypher.runMany('RETURN $n AS x', {n: 'a'}, {statistics: false}) YIELD row, result RETURN row, apoc.map.removeKey(result, 'time') AS result
 :vary CALL @apoc.when(true, 'RETURN n AS x', 'RETURN 2 AS x', {n: 'a'})
 :vary CALL @apoc.do.when(false, 'RETURN 1 AS x', 'RETURN n AS x', {n: 'a'})
 :vary CALL @apoc.case([true, 'RETURN n AS x'], 'RETURN 2 AS x', {n: 'a'})

@@ -107,8 +107,10 @@ async fn change_settings(trial: &mut Trial) -> Result<()> {
     until("gathered leaders", CHANGE_LIMIT, || async {
         let partitions = database.status().await?.partitions;
         let leaders = BTreeSet::from_iter(partitions.iter().map(|partition| partition.leader_member_id));
+        // The id 0 stands for a partition without a leader.
+        let is_gathered = leaders.len() == 1 && !leaders.contains(&0);
         Ok(when_none(
-            (leaders.len() > 1).then(|| format!("the leaders are {leaders:?}")),
+            (!is_gathered).then(|| format!("the leaders are {leaders:?}")),
         ))
     })
     .await

@@ -1,7 +1,8 @@
 //! Turns the listings of indexes and constraints of either database into statements that create them.
 //!
 //! Neo4j's own `createStatement` is not used. Its syntax and its options change between versions, and name providers and
-//! settings of Neo4j's storage. Only the options that change the results of a search are kept.
+//! settings of Neo4j's storage. Only the options that define a search are kept. Those that trade its speed for its recall are
+//! not, because Neo4j lists the defaults of its own kind of index for them.
 
 use std::collections::BTreeSet;
 use std::fmt;

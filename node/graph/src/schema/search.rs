@@ -258,4 +258,16 @@ mod tests {
         ];
         assert_eq!(forms, frozen);
     }
+
+    #[test]
+    fn the_options_of_level_3_are_frozen() {
+        let options = [
+            StoredOption::Float(1.5_f64.to_bits()),
+            StoredOption::Quantization(Quantization::None),
+            StoredOption::Quantization(Quantization::Scalar),
+            StoredOption::Quantization(Quantization::Binary),
+        ];
+        let forms = options.map(|option| printable(&postcard::to_allocvec(&option).unwrap()));
+        assert_eq!(forms, ["0280808080808080fc3f", "0300", "0301", "0302"]);
+    }
 }

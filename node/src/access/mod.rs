@@ -9,10 +9,11 @@ mod signatures;
 pub mod table;
 mod tokens;
 
+use std::borrow::Cow;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use kotoba_state::meta::{Access, Catalogue, ClientTls, PasswordHash, Role};
+use kotoba_state::meta::{Access, Actions, Catalogue, ClientTls, PasswordHash, Role};
 use kotoba_tls::Identity;
 
 pub use self::login::Login;
@@ -342,9 +343,21 @@ impl Caller {
 
     /// Checks a call that is under way against the users of now. Only a refusal is written to the audit log.
     pub async fn confirm(&self, call: Call) -> Result<(), Refusal> {
+        self.current(call).await?.require(call)
+    }
+
+    /// Does the same for a call that needs privileges in a database.
+    pub async fn confirm_in(&self, call: Call, database: &str, needed: Actions) -> Result<(), Refusal> {
+        let caller = self.current(call).await?;
+        caller.require(call)?;
+        caller.require_in(database, needed)
+    }
+
+    /// Identifies the client again if the catalogue has changed since it was admitted.
+    async fn current(&self, call: Call) -> Result<Cow<'_, Self>, Refusal> {
         let catalogue = self.authorizer.catalogue();
         if catalogue.is_none_or(|catalogue| Arc::as_ptr(&catalogue) == self.judged_by.as_ptr()) {
-            return self.require(call);
+            return Ok(Cow::Borrowed(self));
         }
         let caller = Box::pin(
             self.authorizer
@@ -352,7 +365,7 @@ impl Caller {
         )
         .await?;
         let impersonated = self.impersonated_by.as_ref().map(|_| self.name());
-        caller.impersonating(impersonated)?.require(call)
+        caller.impersonating(impersonated).map(Cow::Owned)
     }
 
     /// Checks the rights for a call, and writes only a refusal to the audit log.
@@ -400,13 +413,13 @@ impl Caller {
     }
 
     /// In a cluster without logins, impersonation would otherwise drop no rights.
-    fn has_anonymous_rights(&self, anonymous: Role) -> bool {
-        self.impersonated_by.is_none() || anonymous != Role::Admin
+    fn has_anonymous_rights(&self) -> bool {
+        self.impersonated_by.is_none() || self.anonymous != Role::Admin
     }
 
     /// A user with granted roles passes this for reads and writes. [`Caller::require_in`] then decides for each database.
     pub fn may(&self, need: Need) -> bool {
-        (self.has_anonymous_rights(self.anonymous) && need.is_met_by(self.anonymous))
+        (self.has_anonymous_rights() && need.is_met_by(self.anonymous))
             || match &self.principal {
                 Principal::Anonymous => false,
                 Principal::Member => true,

@@ -1,4 +1,7 @@
-//! What a caller may do in each database. The answers follow this member's catalogue as it is at the moment of the question.
+//! What a caller may do in each database. Users and roles follow this member's catalogue as it is at the moment of the question.
+//!
+//! The anonymous role is the one under which the caller was admitted. An open cluster does not check passwords, so a later
+//! anonymous role would refuse a client whose password is right. [`Caller::confirm_in`] identifies such a client again.
 
 use std::collections::BTreeSet;
 
@@ -32,9 +35,8 @@ impl Caller {
                 (Role::None, access.roles.privileges_in(roles, database))
             }
         };
-        let anonymous = access.anonymous.unwrap_or(self.anonymous);
-        let anonymous = if self.has_anonymous_rights(anonymous) {
-            anonymous
+        let anonymous = if self.has_anonymous_rights() {
+            self.anonymous
         } else {
             Role::None
         };

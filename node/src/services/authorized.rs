@@ -101,10 +101,7 @@ pub fn while_authorized<T>(
         let Some(part) = parts.next().await.transpose()? else {
             return Ok(None);
         };
-        let confirmed = caller
-            .confirm(call)
-            .await
-            .and_then(|()| caller.require_in(&database, Actions::READING));
+        let confirmed = caller.confirm_in(call, &database, Actions::READING).await;
         confirmed.map_err(|refusal| refused(Code::PermissionDenied, refusal.to_string()))?;
         Ok(Some((part, (parts, caller, database))))
     })
@@ -191,14 +188,14 @@ impl Rights for Caller {
     }
 
     /// The failure is never transient, because rows may be refused after their statement has committed.
-    fn confirm(&self, writes: bool) -> BoxFuture<'_, Result<(), Failure>> {
+    fn confirm<'a>(&'a self, database: &'a str, needed: Actions, writes: bool) -> BoxFuture<'a, Result<(), Failure>> {
         let call = if writes {
             table::WRITING_STATEMENT
         } else {
             table::STATEMENT
         };
         Box::pin(async move {
-            let confirmed = Caller::confirm(self, call).await;
+            let confirmed = self.confirm_in(call, database, needed).await;
             confirmed.map_err(|refusal| Failure::new(code::FORBIDDEN, refusal))
         })
     }

@@ -65,8 +65,8 @@ pub trait Rights: Send + Sync {
     /// Is asked once, before a statement begins whose plan writes.
     fn may_write(&self) -> Result<(), Failure>;
 
-    /// Is asked before rows are given and before a commit.
-    fn confirm(&self, writes: bool) -> BoxFuture<'_, Result<(), Failure>>;
+    /// Checks the client's login and privileges again. A session asks before it gives rows and before it commits.
+    fn confirm<'a>(&'a self, database: &'a str, needed: Actions, writes: bool) -> BoxFuture<'a, Result<(), Failure>>;
 
     /// Returns the rows of `kotoba.settings` that the client may see.
     fn settings(&self) -> Vec<Vec<Value>>;

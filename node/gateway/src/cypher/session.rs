@@ -397,8 +397,7 @@ impl Session {
         let Some(rights) = &self.rights else {
             return Ok(());
         };
-        rights.confirm(self.has_writes).await?;
-        rights.require(&self.gateway.name, self.needed)
+        rights.confirm(&self.gateway.name, self.needed, self.has_writes).await
     }
 
     /// Statements whose results are open run to their end first.

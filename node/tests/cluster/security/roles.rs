@@ -9,7 +9,7 @@ use kotoba_proto::cluster::ChangeCalls;
 use serde_json::json;
 
 use super::protocols::bolt;
-use super::{Secured, password};
+use super::{Role, Secured, password};
 use crate::databases::{fill, query_in, run_in, wait_for_level};
 
 /// No answer to a user without rights in the database of this name may contain the name.
@@ -312,6 +312,33 @@ fn changes_of_roles_reach_open_transactions_and_end_with_their_database() {
         ] {
             assert_eq!(admin.query(command), expected, "{command}");
         }
+    });
+}
+
+#[test]
+fn a_transaction_that_began_before_logins_were_required_commits_with_the_rights_of_its_user() {
+    run(async {
+        let secured = Secured::open(1).await;
+        wait_for_level(&secured.cluster).await;
+        let admin = &mut log_in(&secured, "admin");
+        run_in(admin, "system", &["CREATE DATABASE shop"]);
+        add_user(admin, "clerk", &[ACCESS, MATCH, WRITE]);
+        add_user(admin, "auditor", &[ACCESS, MATCH]);
+        let begin = |user, password: &str| {
+            let mut client = bolt(&secured, user, password).unwrap();
+            client.ask(BEGIN, &[map([("db", "shop".into())])]).unwrap();
+            assert_eq!(client.query(&format!("CREATE (:Early {{by: '{user}'}})")), "");
+            client
+        };
+        let mut clerk = begin("clerk", &password("clerk"));
+        let mut auditor = begin("auditor", &password("auditor"));
+        let mut stranger = begin("admin", "a wrong password");
+
+        secured.set_anonymous(Role::None).await;
+        clerk.ask(COMMIT, &[]).unwrap();
+        assert_eq!(last_word(&auditor.ask(COMMIT, &[]).unwrap_err()), "Forbidden");
+        assert_eq!(last_word(&stranger.ask(COMMIT, &[]).unwrap_err()), "Unauthorized");
+        assert_eq!(query_in(admin, "shop", "MATCH (n:Early) RETURN n.by"), "'clerk'");
     });
 }
 

@@ -63,9 +63,14 @@ fn bolt(input: &[u8]) {
     let Ok((tag, fields)) = unpack_message(input) else {
         return;
     };
-    let mut chunks = Vec::new();
-    Packer::new(Version(5, 4).dialect()).message(tag, &fields, &mut chunks);
-    let again = unpack_message(&without_chunks(&chunks)).expect("a message that was written can be read");
+    let read_again = |version: Version| {
+        let mut chunks = Vec::new();
+        Packer::new(version.dialect()).message(tag, &fields, &mut chunks);
+        unpack_message(&without_chunks(&chunks)).expect("a message that was written can be read")
+    };
+    // Bolt 5 turns vectors into lists and UUIDs into strings, so only Bolt 6.1 keeps every value.
+    read_again(Version(5, 4));
+    let again = read_again(Version(6, 1));
     // The texts are compared, because NaN is not equal to itself.
     assert_eq!(format!("{again:?}"), format!("{:?}", (tag, fields)));
     assert!(is_counted);

@@ -27,6 +27,8 @@ MAINTENANCE_INTERVAL_S = 240
 # With the default of a day, no old version could be removed during the run.
 CHANGE_RETENTION_S = 600
 MIB = 1 << 20
+# See proc_pid_clear_refs(5).
+RESET_PEAK_MEMORY = "5"
 COMPLAINT = re.compile(r"\b(WARN|ERROR)\b|panicked at")
 
 
@@ -63,16 +65,25 @@ def maintain(cluster: Cluster, driver: Driver, store: str, stop: threading.Event
         mix.require_unchanged_size(driver)
 
 
+def take_peak_memory_bytes(process: Path) -> int:
+    """Returns the largest resident memory since the previous call.
+
+    Memory peaks for a few seconds while a state file is rewritten, and a sample of the present value would meet that only by chance.
+    """
+    fields = dict(line.split(":", 1) for line in (process / "status").read_text().splitlines())
+    (process / "clear_refs").write_text(RESET_PEAK_MEMORY)
+    return int(fields["VmHWM"].removesuffix("kB")) * 1024
+
+
 def sample_resources(member: Member, curves: Curves) -> None:
     member.require_no_exit()
     process = Path(f"/proc/{member.process_id()}")
-    resident_pages = int((process / "statm").read_text().split()[1])
     disk_bytes = 0
     for folder, _, names in os.walk(member.data_directory):
         for name in names:
             with suppress(FileNotFoundError):
                 disk_bytes += Path(folder, name).stat().st_blocks * 512
-    curves.add(MEMORY, member.name, resident_pages * os.sysconf("SC_PAGE_SIZE") / MIB)
+    curves.add(MEMORY, member.name, take_peak_memory_bytes(process) / MIB)
     curves.add(DISK, member.name, disk_bytes / MIB)
     curves.add(OPEN_FILES, member.name, len(os.listdir(process / "fd")))
 

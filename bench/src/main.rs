@@ -31,7 +31,6 @@ mod process;
 mod recovery;
 mod regions;
 mod report;
-mod request_cost;
 mod results;
 mod search;
 mod settings;
@@ -45,7 +44,7 @@ mod workload;
 mod writers;
 
 use std::path::PathBuf;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use clap::Parser;
@@ -162,6 +161,7 @@ async fn run(args: Args) -> Result<()> {
     let (mut failed, mut missed) = (Vec::new(), Vec::new());
     for part in args.only {
         eprintln!("kotoba-bench: {part}");
+        let began = Instant::now();
         let processors = Processors::now()?;
         match part.measure(&settings).await {
             Ok(mut report) => {
@@ -169,6 +169,7 @@ async fn run(args: Args) -> Result<()> {
                 report.conditions.stolen_percent = Processors::now()?.stolen_percent_since(processors);
                 results::write(&args.results, &args.plots, part, &report)?;
                 missed.extend(report.missed_requirements);
+                eprintln!("kotoba-bench: {part} took {} s", began.elapsed().as_secs());
             }
             Err(error) => {
                 eprintln!("kotoba-bench: {part}: {error:#}");

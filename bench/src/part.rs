@@ -6,8 +6,8 @@ use clap::ValueEnum;
 use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
-    algorithms, backups, bulk, changes, creates, cypher, failover, idle, load, neighbours, recovery, regions,
-    request_cost, search, splits, stream, tls, traversal, workload, writers,
+    algorithms, backups, bulk, changes, creates, cypher, failover, idle, load, neighbours, recovery, regions, search,
+    splits, stream, tls, traversal, workload, writers,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -46,8 +46,6 @@ pub enum Part {
     Changes,
     /// How fast partitions are split, and what writers feel of it
     Splits,
-    /// The processor time and the messages of one request, with up to 27 members and 256 partitions
-    RequestCost,
     /// CPU and memory use of idle members
     Idle,
     /// How soon a member with much data serves again after a kill
@@ -68,7 +66,7 @@ pub enum Part {
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 26] = [
+    pub const ALL: [Part; 25] = [
         Part::Workload,
         Part::Writes,
         Part::Members,
@@ -86,7 +84,6 @@ impl Part {
         Part::Regions,
         Part::Changes,
         Part::Splits,
-        Part::RequestCost,
         Part::Idle,
         Part::Recovery,
         Part::Load,
@@ -106,7 +103,6 @@ impl Part {
             Part::Regions => regions::measure(settings).await,
             Part::Changes => changes::measure(settings).await,
             Part::Splits => splits::measure(settings).await,
-            Part::RequestCost => request_cost::measure(settings).await,
             Part::Idle => idle::measure(settings).await,
             Part::Recovery => recovery::measure(settings).await,
             Part::Bulk => bulk::measure(settings).await,

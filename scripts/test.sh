@@ -18,6 +18,11 @@ run_tests() {
     --test-threads=2 -Z unstable-options --report-time | tee "$records/log" || code=$?
   printf '\nThe ten slowest tests, in seconds:\n'
   sed -n 's/^test \([^ ]*\) .* <\([0-9]*\)\.[0-9]*s>$/\2\t\1/p' "$records/log" | sort -rn | sed -n 1,10p
+  # The output of a failed test is repeated here, because later suites push it out of the end of a CI log.
+  if [[ $code != 0 ]]; then
+    printf '\nThe failures:\n'
+    grep -A 4 "^thread '.*panicked at" "$records/log" | cut -c 1-500 | sed -n 1,40p || true
+  fi
   return "$code"
 }
 

@@ -5,15 +5,16 @@ use std::time::Duration;
 
 use kotoba_proto::v1::RaftMessage;
 use kotoba_proto::v1::raft_message::Body;
+use openraft::RaftState;
 use openraft::type_config::TypeConfigExt;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
 use super::answer_to;
 use super::registry::{LocalReplica, Registry};
 use super::service::Messages;
 use crate::codec::{Coded, VoteMessage, from_bytes, to_bytes};
-use crate::types::{AppendRequest, AppendResult, TypeConfig};
+use crate::types::{AppendRequest, AppendResult, Raft, TypeConfig};
 
 /// Requests of one peer under way here; beyond, its lane waits. One per group and kind is usual.
 const MAX_CALLS: usize = 512;
@@ -86,7 +87,7 @@ async fn heartbeat(replica: &LocalReplica, request: AppendRequest) -> Result<App
         // The core usually answers during this yield. Setting a short timer would wake another thread for every heartbeat.
         tokio::task::yield_now().await;
         tokio::time::sleep(SYNC_WAIT).await;
-        let check = replica.raft.with_raft_state(move |state| {
+        let check = check_state(&replica.raft, move |state| {
             let has_previous = state.log_ids.last().copied() >= previous;
             *state.vote_ref() == vote && state.vote_last_modified() >= Some(received) && has_previous
         });
@@ -95,8 +96,17 @@ async fn heartbeat(replica: &LocalReplica, request: AppendRequest) -> Result<App
     tokio::select! {
         biased;
         answer = replica.raft.append_entries(request) => answer.map_err(text),
-        Ok(true) = is_renewed, if needs_no_sync => Ok(Ok(previous)),
+        true = is_renewed, if needs_no_sync => Ok(Ok(previous)),
     }
+}
+
+/// Returns false if the replica has stopped. Unlike `Raft::with_raft_state`, this logs no error if the caller stops waiting.
+async fn check_state(raft: &Raft, check: impl FnOnce(&RaftState<TypeConfig>) -> bool + Send + 'static) -> bool {
+    let (answer, answered) = oneshot::channel();
+    let request = raft.external_request(move |state| {
+        let _ = answer.send(check(state));
+    });
+    request.await.is_ok() && answered.await == Ok(true)
 }
 
 fn decode<T: Coded>(bytes: &[u8]) -> Result<T, String> {
@@ -106,3 +116,6 @@ fn decode<T: Coded>(bytes: &[u8]) -> Result<T, String> {
 fn text(error: impl std::fmt::Display) -> String {
     error.to_string()
 }
+
+#[cfg(test)]
+mod tests;

@@ -10,7 +10,7 @@ use kotoba_harness::settings::Pace;
 use kotoba_harness::wait::{ensure, run, until};
 use kotoba_proto::v1::{CancelDrainRequest, DrainRequest};
 
-/// Partitions go on moving until this many statements have been compared.
+/// Partitions continue to move until this many statements have been compared.
 const PAIRS_DURING_MOVES: usize = 5;
 
 /// These change a property that no random statement reads.

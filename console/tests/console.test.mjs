@@ -314,19 +314,27 @@ test("markup, controls and formulas stay text on the page and in files", async (
   await isInert();
 });
 
-/** Draws the large graph in a new tab and drags a node; gives the longest time between two frames, from the statement on. */
+/** Returns the times between the frames of a trace, longest first. The clock `ts` is real time, and `tts` is the thread's processor time. */
+function pausesOf(trace, clock) {
+  const frames = trace.traceEvents.filter(({ name }) => name === "FireAnimationFrame");
+  const times = frames.map((frame) => frame[clock] / 1000).sort((a, b) => a - b);
+  const pauses = times.slice(1).map((time, index) => Math.round(time - times[index]));
+  return pauses.sort((a, b) => b - a);
+}
+
+/**
+ * Draws the large graph in a new tab and drags a node. Returns the most processor time that the page used between two frames.
+ * Real time would also count the members, the layout worker and whatever else competes for the machine.
+ */
 async function longestPause(t) {
   const page = await open(t, address);
   await run(page, "RETURN 1");
   await shows(result(page), /1 row/);
+  const browser = page.context().browser();
+  await browser.startTracing(page, { categories: ["devtools.timeline"] });
   await page.evaluate(() => {
-    let last = performance.now();
-    const frame = () => {
-      (window.pauses ??= []).push(performance.now() - last);
-      last = performance.now();
-      requestAnimationFrame(frame);
-    };
-    frame();
+    const frame = () => requestAnimationFrame(frame);
+    return new Promise((resolve) => requestAnimationFrame(() => resolve(frame())));
   });
   await run(page, "MATCH (a:Many)-[r]->(b) RETURN a, r, b");
   await shows(result(page), /5,000 nodes, 7,498 relationships/);
@@ -338,10 +346,11 @@ async function longestPause(t) {
   await page.mouse.up();
   const dragged = await selection(page).innerText();
   await settled(page);
-  const pauses = (await page.evaluate(() => window.pauses)).sort((a, b) => b - a).map(Math.round);
-  t.diagnostic(
-    `${pauses.length} frames; median ${pauses[pauses.length >> 1]} ms, longest ${pauses.slice(0, 3).join(", ")} ms`,
-  );
+  const trace = JSON.parse(await browser.stopTracing());
+  const pauses = pausesOf(trace, "tts");
+  assert.ok(pauses.length >= 60, `the trace has only ${pauses.length} frames`);
+  t.diagnostic(`longest pauses in processor time: ${pauses.slice(0, 3).join(", ")} ms`);
+  t.diagnostic(`longest pauses in real time: ${pausesOf(trace, "ts").slice(0, 3).join(", ")} ms`);
   await page.keyboard.press("Escape");
   await page.mouse.click(x - 330, y + 40);
   assert.equal(await selection(page).innerText(), dragged);

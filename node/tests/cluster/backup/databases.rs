@@ -108,6 +108,7 @@ fn the_restore_of_a_database_resumes_after_a_failure_and_after_kills() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn a_database_that_was_dropped_by_mistake_is_recovered_while_another_takes_writes() {
     run(async {
         let (source, folder) = (recording(3).await, tempfile::tempdir().unwrap());
@@ -149,6 +150,7 @@ fn a_database_that_was_dropped_by_mistake_is_recovered_while_another_takes_write
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn a_follower_creates_fills_and_drops_the_databases_of_its_source() {
     run(async {
         let source = recording(1).await;

@@ -12,7 +12,7 @@ use kotoba_harness::graph::create_node;
 use kotoba_harness::settings::Pace;
 use kotoba_harness::wait::{ensure, run, until};
 use kotoba_proto::cluster::ChangeCalls;
-use kotoba_proto::v1::ReadChangesRequest;
+use kotoba_proto::v1::{GetStatusResponse, ReadChangesRequest};
 use kotoba_proto::{ClusterError, KotobaCluster};
 use kotoba_state::ids::MemberId;
 use tempfile::TempDir;
@@ -59,12 +59,17 @@ impl Pair {
         self.follow("run").spawn().unwrap()
     }
 
+    /// Returns the snapshot of a read. The read finds nothing, because a scan of a large graph could run out of time.
+    async fn timestamp_of_source(&self) -> u64 {
+        execute(&self.source.client(), "MATCH (n:Absent) RETURN n", [0, 0])
+            .await
+            .unwrap()
+    }
+
     /// Waits until the follower has everything that the source has acknowledged.
     pub async fn caught_up(&self) {
-        let now = execute(&self.source.client(), "MATCH (n) RETURN count(n)", [0, 0])
-            .await
-            .unwrap();
-        let has_it = |status: &kotoba_proto::v1::GetStatusResponse| status.follow.as_ref().unwrap().timestamp >= now;
+        let now = self.timestamp_of_source().await;
+        let has_it = |status: &GetStatusResponse| status.follow.as_ref().unwrap().timestamp >= now;
         self.follower.status_where("the changes of the source", has_it).await;
     }
 
@@ -98,6 +103,7 @@ async fn assert_refuses_writes(cluster: &Cluster, member: u64, words: &str) {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn a_follower_keeps_up_through_crashes_and_schema_changes_and_takes_no_writes() {
     run(async {
         let source = recording(3).await;
@@ -151,6 +157,7 @@ fn a_follower_keeps_up_through_crashes_and_schema_changes_and_takes_no_writes() 
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn readers_of_a_follower_see_a_transaction_of_many_pages_whole_or_not_at_all() {
     run(async {
         let pair = Pair::new(recording(1).await, 1).await;
@@ -170,13 +177,20 @@ fn readers_of_a_follower_see_a_transaction_of_many_pages_whole_or_not_at_all() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn a_transaction_that_takes_longer_than_a_request_is_applied() {
     run(async {
         let pair = Pair::new(recording(1).await, 1).await;
         let large = "UNWIND range(1, 8000) AS k CREATE (:A:B:C {k: k})-[:TO]->(:D:E:F)";
         assert_eq!(Bolt::connect(pair.source.bolt(1)).query(large), "");
+        let written = pair.timestamp_of_source().await;
         let applier = pair.follow("run --timeout-s 1").spawn().unwrap();
-        pair.caught_up().await;
+        // The attempts that run out of time take several times as long as the transaction, which can exceed the usual
+        // patience. Only the deadline of the whole test limits this wait.
+        let has_it = |status: GetStatusResponse| status.follow.unwrap().timestamp >= written;
+        while !pair.follower.client().get_status().await.is_ok_and(has_it) {
+            tokio::time::sleep(Duration::from_millis(200)).await;
+        }
         kill(applier);
         let count = Bolt::connect(pair.follower.bolt(1)).query("MATCH ()-[r]->() RETURN count(r)");
         assert_eq!(count, "8000");

@@ -174,6 +174,7 @@ fn a_follower_gets_its_read_indexes_together_with_a_timestamp() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn writers_that_follow_the_routing_table_hardly_ask_another_member() {
     simulate(async {
         let (cluster, writers) = loaded_cluster(16).await;

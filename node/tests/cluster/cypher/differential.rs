@@ -25,6 +25,7 @@ fn random_statements_give_what_nested_loops_give_while_partitions_move() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn random_statements_give_the_same_with_a_tiny_node_cache() {
     compare_while_partitions_move(8 << 10);
 }

@@ -249,6 +249,7 @@ fn typed_requests_and_loads_keep_indexes_and_search_by_them() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn hundreds_of_indexes_are_created_one_after_the_other_and_each_is_kept() {
     run(async {
         let cluster = Cluster::of(1).await;

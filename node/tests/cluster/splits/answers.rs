@@ -46,6 +46,7 @@ async fn filled(members: u64, partitions: u32) -> (Cluster, Bolt) {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn indexes_searches_and_the_past_give_the_same_answers_after_two_doublings() {
     simulate(async {
         let (cluster, mut bolt) = filled(3, 3).await;

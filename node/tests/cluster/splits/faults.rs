@@ -127,6 +127,7 @@ impl Stepped {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn the_leader_dies_between_every_two_steps_and_nothing_is_lost() {
     simulate(async {
         let mut split = Stepped::new(3).await;

@@ -388,6 +388,7 @@ fn searches_equal_the_naive_evaluator_through_many_crashes_and_moves() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn searches_equal_the_naive_evaluator_while_old_versions_are_collected() {
     run(async {
         let cluster = cluster_with_indexes(Pace::default(), 1, 1).await;
@@ -401,6 +402,7 @@ fn searches_equal_the_naive_evaluator_while_old_versions_are_collected() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn searches_are_right_if_their_indexes_do_not_fit_into_the_cache() {
     run(async {
         let pace = Pace {

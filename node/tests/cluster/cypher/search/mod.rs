@@ -44,6 +44,7 @@ fn the_examples_of_the_manual_give_what_it_shows() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn codes_find_the_nearest_vectors_of_more_rows_than_one_request_builds() {
     with_clients(1, |bolt, _| {
         let vector =

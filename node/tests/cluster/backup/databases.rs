@@ -70,6 +70,7 @@ fn a_backup_holds_all_databases_or_one_and_a_running_cluster_takes_one_with_its_
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn the_restore_of_a_database_resumes_after_a_failure_and_after_kills() {
     run(async {
         let cluster = Cluster::with(Default::default(), 1, 8).await;

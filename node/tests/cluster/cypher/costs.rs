@@ -205,6 +205,7 @@ fn a_node_that_is_older_than_its_constraint_costs_no_refresh() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn a_grown_cluster_needs_no_more_requests_than_one_that_was_founded_so() {
     simulate(async {
         let requests = async |founding_partitions: u32| {

@@ -17,12 +17,33 @@ use crate::neo4j::Neo4j;
 
 const RANDOM_GRAPHS: u64 = 40;
 const CHANGES_PER_GRAPH: usize = 14;
+const CASES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/cases");
+/// These files cover the language itself. The others cover functions, procedures and search, and take minutes.
+const CORE_FILES: [&str; 9] = [
+    "clauses",
+    "comparison",
+    "functions-aggregation",
+    "ordering",
+    "paths",
+    "scopes",
+    "syntax",
+    "transactions",
+    "updates",
+];
 const CASES_OF_2026: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/cases-2026");
 const IMPORT_DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/import");
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn the_cases_give_the_recorded_answers_of_neo4j() {
     check_on_a_new_cluster(None);
+}
+
+#[test]
+fn the_core_cases_give_the_recorded_answers_of_neo4j() {
+    for name in CORE_FILES {
+        check_on_a_new_cluster(Some(&Path::new(CASES).join(name).with_extension("cypher")));
+    }
 }
 
 #[test]

@@ -262,6 +262,7 @@ fn a_split_whose_founder_is_away_says_so_and_is_cancelled() {
 }
 
 #[test]
+#[ignore = "takes long: make soak runs it"]
 fn a_full_disk_and_a_drain_cancel_a_split_which_then_begins_again() {
     simulate(async {
         let split = Stepped::new(4).await;

@@ -46,7 +46,7 @@ release: ## Write what people install into dist/: binaries, image archives, the 
 generate: ## Write crds/, the chart's copy of it, docs/settings.md and docs/reference/ from the code
 	scripts/generate.sh
 
-console: ## Write console/dist from its sources; needs Node.js
+console: ## Write node/console/dist from its sources; needs Node.js
 	scripts/console.sh build
 
 up: ## A real three-node Kubernetes with the operator and a sample cluster, left running

@@ -26,7 +26,7 @@ if [[ $* != *--neo4j* ]] && command -v java >/dev/null && command -v mvn >/dev/n
   neo4j=bench/peers/neo4j.sh
 fi
 # The results name the last commit that changed the database, so that all sections of one build show the same one.
-sources=(node proto temporal tls Cargo.toml Cargo.lock ':!*/tests/*')
+sources=(node proto Cargo.toml Cargo.lock ':!*/tests/*')
 commit=
 if [[ $* != *--kotoba* && $* != *--commit* ]] && git diff --quiet HEAD -- "${sources[@]}" 2>/dev/null; then
   commit=$(git log -1 --format=%h -- "${sources[@]}")

@@ -1,4 +1,4 @@
-//! The files of the console, as `console/build.mjs` has written them.
+//! The files of the console, as `node/console/build.mjs` has written them.
 
 use axum::Router;
 use axum::http::header;
@@ -9,7 +9,7 @@ use super::Web;
 
 macro_rules! built {
     ($name:literal) => {
-        include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../console/dist/", $name))
+        include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/console/dist/", $name))
     };
 }
 

@@ -20,7 +20,6 @@ use super::evaluate::TestedLists;
 use super::fetch::EdgeRecords;
 use super::join::until;
 use super::local::{Local, Section};
-use super::native::transactions::TransactionsExchange;
 use super::packed_edge::EdgeTypes;
 use super::profile::Profile;
 use super::reads::{Promise, Reads};
@@ -82,9 +81,7 @@ pub struct Context {
     pub fragments: Mutex<FragmentExchange>,
     pub profile: Option<Profile>,
     pub sequences: Mutex<Sequences>,
-    pub wants_status: Mutex<bool>,
     pub status: OnceLock<Properties>,
-    pub transactions: Mutex<TransactionsExchange>,
     pub requests: Mutex<RequestExchange>,
     pub searches: Mutex<Searches>,
     /// See [`Run::take_counted`](super::Run::take_counted).
@@ -193,9 +190,7 @@ impl Context {
             profile: None,
             counters: Mutex::default(),
             sequences: Mutex::default(),
-            wants_status: Mutex::default(),
             status: OnceLock::new(),
-            transactions: Mutex::default(),
             requests: Mutex::default(),
             searches: Mutex::default(),
             counted: Mutex::default(),

@@ -154,12 +154,6 @@ pub enum Step {
     Fragment,
     /// Give [`Run::grant`] so many sequences that were never given before.
     Sequences(u64),
-    /// Give [`Run::report`] the status of the cluster.
-    Status,
-    /// Give [`Run::report_transactions`] the rows of `SHOW TRANSACTIONS`, or those of `TERMINATE TRANSACTIONS` if ids are named.
-    Transactions {
-        terminate: Vec<String>,
-    },
     /// Give [`Run::reply`] the reply. If the request fails, so does the statement.
     Request(Request),
     /// Commit these changes with what was read, and read at a new snapshot from now on; then tell [`Run::committed`].
@@ -223,10 +217,6 @@ impl Run {
             Step::Fragment
         } else if let Some(count) = lock(&context.sequences).wanted.take() {
             Step::Sequences(count)
-        } else if std::mem::take(&mut *lock(&context.wants_status)) {
-            Step::Status
-        } else if let Some(terminate) = lock(&context.transactions).wanted.take() {
-            Step::Transactions { terminate }
         } else if let Some(request) = lock(&context.requests).wanted.take() {
             Step::Request(request)
         } else {
@@ -278,15 +268,6 @@ impl Run {
 
     pub fn grant(&mut self, sequences: Range<u64>) {
         lock(&self.context.sequences).granted = sequences;
-    }
-
-    /// By the names of the outputs of `kotoba.status()`.
-    pub fn report(&mut self, status: BTreeMap<String, Value>) {
-        self.context.status.get_or_init(|| status);
-    }
-
-    pub fn report_transactions(&mut self, rows: Vec<BTreeMap<String, Value>>) {
-        lock(&self.context.transactions).rows = Some(rows);
     }
 
     pub fn reply(&mut self, reply: Reply) {

@@ -31,6 +31,12 @@ pub enum Request {
     Settings,
     /// The reply has the rows of the procedure that shows the list.
     List(Listing),
+    /// The reply is [`Reply::Maps`], with the one row of `kotoba.status`.
+    Status,
+    /// The reply is [`Reply::Maps`], with the rows of `SHOW TRANSACTIONS`, or of `TERMINATE TRANSACTIONS` if ids are named.
+    Transactions {
+        terminate: Vec<String>,
+    },
     Command(Box<Command>),
     /// Wait until the index with this name is built. This does not succeed if there is no such index.
     AwaitIndex(String),
@@ -107,6 +113,8 @@ pub enum Reply {
         name: String,
     },
     Rows(Vec<Vec<Value>>),
+    /// Rows whose values are named by the outputs of the procedure.
+    Maps(Vec<Properties>),
     Text(String),
     /// The time since the statement began.
     Elapsed(Duration),
@@ -121,6 +129,13 @@ impl Reply {
     pub(crate) fn into_rows(self) -> Vec<Vec<Value>> {
         match self {
             Reply::Rows(rows) => rows,
+            _ => unreachable!("the reply fits its request"),
+        }
+    }
+
+    pub(crate) fn into_maps(self) -> Vec<Properties> {
+        match self {
+            Reply::Maps(maps) => maps,
             _ => unreachable!("the reply fits its request"),
         }
     }

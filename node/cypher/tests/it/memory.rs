@@ -241,7 +241,6 @@ impl Memory {
                     self.next_sequence += count;
                     run.grant(self.next_sequence - count..self.next_sequence);
                 }
-                Step::Transactions { .. } => run.report_transactions(Vec::new()),
                 Step::Request(request) => run.reply(match request {
                     Request::List(kotoba_cypher::Listing::Databases) => {
                         Reply::Rows(vec![vec!["neo4j".into(), "online".into(), true.into()]])
@@ -249,12 +248,12 @@ impl Memory {
                     Request::Settings | Request::List(_) | Request::StatementStatistics { .. } => {
                         Reply::Rows(Vec::new())
                     }
+                    Request::Status | Request::Transactions { .. } => Reply::Maps(Vec::new()),
                     Request::StartCommit(_) => Reply::Succeeded(false),
                     Request::RenewInput | Request::Sleep(_) | Request::Command(_) => Reply::Done,
                     Request::Elapsed => Reply::Elapsed(Duration::ZERO),
                     other => panic!("only members answer {other:?}"),
                 }),
-                Step::Status => run.report(Default::default()),
                 Step::Commit { changes, .. } => {
                     self.commit(*changes);
                     run.committed(BatchOutcome::Committed);

@@ -170,11 +170,16 @@ async fn counts_by_name(call: &Invocation<'_>, counted: Counted) -> Result<()> {
     Ok(())
 }
 
-/// A statement asks once, however often it calls.
+/// Gives the status of the cluster. All calls of one statement see the same status.
 async fn status(call: &Invocation<'_>) -> Result<()> {
     let context = call.context;
-    *lock(&context.wants_status) = context.status.get().is_none();
-    let status = until(|| context.status.get()).await;
+    let status = match context.status.get() {
+        Some(status) => status,
+        None => {
+            let mut maps = context.ask(Request::Status).await.into_maps();
+            context.status.get_or_init(|| maps.pop().unwrap_or_default())
+        }
+    };
     let output = |name| status.get(name).cloned().map(Datum::from).unwrap_or_default();
     let row = Vec::from_iter(call.builtin.output_names().map(output));
     call.give(row).await

@@ -5,21 +5,12 @@ use kotoba_graph::value::Properties;
 use super::Rows;
 use crate::datum::{Datum, Kinds};
 use crate::error::{ErrorKind, Result};
-use crate::run::context::{Context, lock};
-use crate::run::join::until;
+use crate::run::Request;
+use crate::run::context::Context;
 use crate::run::procedure::Invocation;
 
 const MAX_IDS: usize = 1_000;
 const MAX_ID_BYTES: usize = 256;
-
-/// Passes one question at a time to the caller.
-#[derive(Default)]
-pub struct TransactionsExchange {
-    /// The ids of the transactions to terminate, if any.
-    pub wanted: Option<Vec<String>>,
-    pub rows: Option<Vec<Properties>>,
-    is_asking: bool,
-}
 
 pub async fn show(call: &Invocation<'_>) -> Result<()> {
     let ids = ids_of(&call.arguments[0])?;
@@ -58,24 +49,7 @@ fn ids_of(value: &Datum) -> Result<Vec<String>> {
 }
 
 async fn ask(context: &Context, terminate: Vec<String>) -> Vec<Properties> {
-    let exchange = || lock(&context.transactions);
-    until(|| (!exchange().is_asking).then_some(())).await;
-    let _turn = Turn(context);
-    *exchange() = TransactionsExchange {
-        wanted: Some(terminate),
-        rows: None,
-        is_asking: true,
-    };
-    until(|| exchange().rows.take()).await
-}
-
-/// Lets the next row ask, also if this row is dropped because of another row's error.
-struct Turn<'a>(&'a Context);
-
-impl Drop for Turn<'_> {
-    fn drop(&mut self) {
-        *lock(&self.0.transactions) = TransactionsExchange::default();
-    }
+    context.ask(Request::Transactions { terminate }).await.into_maps()
 }
 
 fn columns(rows: Vec<Properties>, call: &Invocation) -> Rows {

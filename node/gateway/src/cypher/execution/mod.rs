@@ -429,20 +429,7 @@ impl Attempt {
                     run.gather(Box::pin(self.run_fragments()).await?);
                 }
                 Step::Sequences(count) => run.grant(self.sequences(count).await?),
-                Step::Transactions { .. } | Step::Status | Step::Request(_) if self.is_optimistic() => break None,
-                Step::Transactions { terminate } => {
-                    drop(turn);
-                    self.running().optimism.has_side_effects = true;
-                    // A termination must not happen twice.
-                    self.journal = None;
-                    let statement = self.running().inputs.statement.clone();
-                    run.report_transactions(Box::pin(gateway.transactions_of_cluster(&statement, terminate)).await);
-                }
-                Step::Status => {
-                    drop(turn);
-                    self.running().optimism.has_side_effects = true;
-                    run.report((gateway.status)().await);
-                }
+                Step::Request(_) if self.is_optimistic() => break None,
                 Step::Request(request) => {
                     drop(turn);
                     // A request can take long, and views must not be held meanwhile.

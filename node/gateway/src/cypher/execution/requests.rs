@@ -37,6 +37,12 @@ impl Attempt {
             Request::ReadText(request) => self.gateway.read_text(*request).await?,
             Request::Settings => Reply::Rows(statement.rights()?.settings()),
             Request::List(listing) => Reply::Rows(statement.rights()?.list(listing).await?),
+            Request::Status => Reply::Maps(vec![(self.gateway.status)().await]),
+            Request::Transactions { terminate } => {
+                // A termination must not happen twice.
+                self.journal = None;
+                Reply::Maps(self.gateway.transactions_of_cluster(&statement, terminate).await)
+            }
             Request::Command(command) => {
                 self.run_command(&command, &statement).await?;
                 Reply::Done

@@ -90,7 +90,7 @@ impl Builder {
 
     /// Adds a live row. The ids must ascend, and the row is in `rows` after [`Builder::finish`] at the latest.
     pub fn add(&mut self, rows: &mut Rows, id: EntityId, digest: Digest, locator: &[u8], values: Indexed) {
-        debug_assert!(self.ids.last().is_none_or(|last| *last < id));
+        assert!(self.ids.last().is_none_or(|last| *last < id));
         let content = self.content.get_or_insert_with(|| match self.method {
             Method::Vector { similarity, .. } => ContentBuilder::Vectors(VectorsBuilder::new(similarity)),
             Method::Text(analyzer) => ContentBuilder::Texts(TextsBuilder::new(analyzer)),

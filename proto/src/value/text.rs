@@ -103,10 +103,7 @@ impl ValueType {
     /// Reads `text` as a value of this type; `separator` divides the elements of a list.
     pub fn parse(&self, text: &str, separator: char) -> Result<Value, ParseValueError> {
         match self {
-            ValueType::List(element) if text.is_empty() => {
-                debug_assert!(!matches!(**element, ValueType::List(_)), "lists do not nest");
-                Ok(Value::list([]))
-            }
+            ValueType::List(_) if text.is_empty() => Ok(Value::list([])),
             ValueType::List(element) => {
                 let elements = text.split(separator).map(|part| element.scalar(part));
                 Ok(Value::list(elements.collect::<Result<Vec<_>, _>>()?))

@@ -219,7 +219,7 @@ impl<'a> Binder<'a> {
             this.scope.keep_all();
             this.query(query, Purpose::Call)
         })?;
-        debug_assert!(
+        assert!(
             builtin.output_names().eq(returned.iter().map(|(name, _)| *name)),
             "{}",
             builtin.name

@@ -295,7 +295,7 @@ impl Batch {
 
     /// Adds or replaces columns by those of a batch with as many rows.
     pub fn extend_columns(&mut self, other: Batch) {
-        debug_assert_eq!(self.len, other.len);
+        assert_eq!(self.len, other.len);
         other
             .columns
             .into_iter()

@@ -194,7 +194,7 @@ pub(super) fn resolve(store: &mut dyn Write, txn: TxnId, decided: Decided) -> Re
     let mut writes = Vec::new();
     for key in &keys_of_txn {
         if let Some(intent) = intent_of(store, key)? {
-            debug_assert_eq!(intent.head.txn, txn, "the index names another's intent");
+            assert_eq!(intent.head.txn, txn, "the index names another's intent");
             let before = if intent.is_first { None } else { newest(store, key)? };
             writes.push(((key.clone(), intent.op), before));
         }

@@ -112,7 +112,7 @@ impl<'a> Assignment<'a> {
             for (next, cost) in self.edges(self.node(at)) {
                 let next = self.position(next);
                 let reduced = cost + self.potential[at] - self.potential[next];
-                debug_assert!(reduced >= 0, "potentials keep every reduced cost at or above zero");
+                assert!(reduced >= 0, "potentials keep every reduced cost at or above zero");
                 self.search.reach(next, length + reduced, at);
             }
         }

@@ -311,7 +311,7 @@ impl CacheReader {
     ///
     /// The timestamp covers only the types that are missing. Later writes of a listed type cannot change that it is listed.
     pub fn edge_types(&mut self, view: &dyn View, head: &[u8]) -> Option<(Vec<String>, Timestamp)> {
-        debug_assert_eq!(Scope::Head.subject_of(head), Some(head));
+        assert_eq!(Scope::Head.subject_of(head), Some(head));
         if let Some(extract) = view.extract(Scope::Head, head) {
             return Some((postcard::from_bytes(&extract.bytes).ok()?, extract.since));
         }

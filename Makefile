@@ -57,7 +57,7 @@ down: ## Remove what `make up` made
 
 .PHONY: bin/kotoba
 bin/kotoba:
-	KOTOBA_PROFILE=quick KOTOBA_JEMALLOC=0 scripts/build-release.sh bin kotoba
+	KOTOBA_PROFILE=$${KOTOBA_PROFILE:-quick} scripts/build.sh kotoba
 
 clean:
 	cargo clean

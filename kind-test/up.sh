@@ -4,5 +4,5 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # The database is built as for `make dev`, so that it is not compiled again.
-KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick} KOTOBA_JEMALLOC=${KOTOBA_JEMALLOC:-0} scripts/build-release.sh bin kotoba kind-test
+KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick} scripts/build.sh kotoba kotoba-operator kubectl-kotoba kind-test
 exec bin/kind-test up

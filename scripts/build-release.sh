@@ -1,9 +1,8 @@
 #!/usr/bin/env bash
-# build-release.sh [FOLDER [GROUP...]]: builds static programs, and copies them to the folder. The first two groups are the default:
+# build-release.sh [FOLDER [GROUP...]]: builds the static programs of a release, and copies them to the folder. The groups are:
 #   kotoba     the database
 #   operator   kotoba-operator and the plugin kubectl-kotoba
-#   kind-test  these two and kind-test, which starts a local Kubernetes and tests on it
-# KOTOBA_PROFILE names another profile than `release`. KOTOBA_JEMALLOC=0 uses the system's allocator, which needs no compiling.
+# KOTOBA_PROFILE names another profile than `release`. Tests use scripts/build.sh instead.
 #
 # The programs are static because the images contain nothing else.
 # The target is named even if it is the host's, so that crt-static does not apply to build scripts and macros.
@@ -47,19 +46,13 @@ copy_to_folder() {
 for group in "${groups[@]}"; do
   case $group in
     kotoba)
-      selection=(-p kotoba-node)
-      [[ ${KOTOBA_JEMALLOC:-1} != 0 ]] || selection+=(--no-default-features)
-      build "${selection[@]}"
+      build -p kotoba-node
       copy_to_folder kotoba
       ;;
     operator)
       build -p kotoba-operator -p kotoba-kubectl
       copy_to_folder kotoba-operator kubectl-kotoba
       ;;
-    kind-test)
-      build -p kotoba-operator -p kotoba-kubectl -p kind-test
-      copy_to_folder kotoba-operator kubectl-kotoba kind-test
-      ;;
-    *) echo "there is no group $group; the groups are: kotoba operator kind-test" >&2 && exit 2 ;;
+    *) echo "there is no group $group; the groups are: kotoba operator" >&2 && exit 2 ;;
   esac
 done

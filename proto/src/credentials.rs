@@ -8,6 +8,7 @@ use kotoba_tls::{Client, Connector, Pair};
 
 use crate::ClusterError;
 use crate::calls::CallChannel;
+use crate::channel::connect_lazily;
 use crate::cluster::{CONNECT_TIMEOUT, endpoint_behind_scheme, host_and_port};
 
 static PUBLIC: LazyLock<Client> = LazyLock::new(|| Client::new(None, None).expect("nothing is parsed"));
@@ -130,9 +131,10 @@ impl Credentials {
         let endpoint = endpoint_behind_scheme(address)?;
         let channel = match self.tls_for(address) {
             // The connector's own limit comes first: only its error proves that nothing was sent.
-            Some(client) => endpoint
-                .connect_timeout(2 * CONNECT_TIMEOUT)
-                .connect_with_connector_lazy(Connector::new(Some(client.clone()), true).within(CONNECT_TIMEOUT)),
+            Some(client) => connect_lazily(
+                endpoint.connect_timeout(2 * CONNECT_TIMEOUT),
+                Connector::new(Some(client.clone()), true).within(CONNECT_TIMEOUT),
+            ),
             None => endpoint.connect_lazy(),
         };
         Ok(CallChannel::new(channel, None)

@@ -6,8 +6,8 @@ use clap::{Args, Subcommand, ValueEnum};
 use kotoba_proto::cluster::AccessCalls;
 use kotoba_proto::v1::{ClientTls, Role, SecurityStatus, SetPolicyRequest, SetUserRequest, User};
 
-use crate::output::{Output, Record};
-use crate::{CliError, ClientArgs, login};
+use kotoba_terminal::output::{Output, Record};
+use kotoba_terminal::{CliError, ClientArgs, login};
 
 /// List, create, change and remove users
 #[derive(Debug, Subcommand)]

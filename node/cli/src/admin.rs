@@ -13,7 +13,7 @@ use kotoba_proto::v1::{
 };
 use tonic::{Response, Status};
 
-use crate::ClientArgs;
+use kotoba_terminal::ClientArgs;
 
 /// The admin side of one member. Each call is tried once: a person is watching, and can call again.
 pub(super) struct Admin {

@@ -7,8 +7,8 @@ use kotoba_proto::v1::{Assignment, BootstrapRequest, FirstMember, WhoAmIResponse
 use uuid::Uuid;
 
 use crate::admin::Admin;
-use crate::output::{Output, Record};
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::output::{Output, Record};
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// Initialize a new cluster from running members; this is needed once per cluster
 #[derive(Debug, Args)]

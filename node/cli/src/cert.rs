@@ -12,8 +12,8 @@ use kotoba_state::meta::check_user_name;
 use kotoba_tls::files::{self, CA, CLIENTS, MEMBER};
 use kotoba_tls::{Authority, Identity, Pair, certificates_in, hosts_of_own_certificate};
 
-use crate::CliError;
-use crate::output::{Output, Record, note};
+use kotoba_terminal::CliError;
+use kotoba_terminal::output::{Output, Record, note};
 
 /// The key, and behind it the CA's certificates.
 const CA_KEY: &str = "ca.key";

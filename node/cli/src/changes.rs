@@ -13,9 +13,10 @@ use kotoba_proto::terminal::{printable, printable_json};
 use kotoba_state::meta::MAX_CHANGE_RETENTION_S;
 use serde_json::Value;
 
-use crate::output::{Format, Output, Record};
-use crate::query::cell;
-use crate::{CliError, ClientArgs, reader};
+use crate::reader;
+use kotoba_terminal::cell;
+use kotoba_terminal::output::{Format, Output, Record};
+use kotoba_terminal::{CliError, ClientArgs};
 
 const ASK_EVERY: Duration = Duration::from_millis(200);
 /// One statement gives at most so many changes, so that it ends within the deadline of a request.

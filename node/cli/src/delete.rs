@@ -14,11 +14,12 @@ use kotoba_proto::{ClusterError, KotobaCluster};
 use kotoba_state::placement::partition_of_slot;
 use tokio::time::Instant;
 
-use crate::output::{Format, Output, Record};
-use crate::pace::{ASK_AGAIN_AFTER, PATIENCE, Pace};
-use crate::progress::Bar;
-use crate::search::PAGE_ROWS;
-use crate::{CliError, hint};
+use crate::hint;
+use kotoba_terminal::CliError;
+use kotoba_terminal::PAGE_ROWS;
+use kotoba_terminal::output::{Format, Output, Record};
+use kotoba_terminal::pace::{ASK_AGAIN_AFTER, PATIENCE, Pace};
+use kotoba_terminal::progress::Bar;
 
 /// Nodes or edges in one transaction.
 const PORTION: usize = 500;

@@ -10,16 +10,17 @@ use kotoba_proto::v1::{
     row,
 };
 
-use crate::entity::{edge_record, outcome_record, row_record};
 use crate::expected::Expected;
 use crate::filter::{FILTER_HELP, FilterArg, filters};
+use crate::history;
 use crate::history::HistoryArgs;
 use crate::node::{changes, not_found};
-use crate::output::Output;
 use crate::property::{PROPERTY_HELP, PropertyArg, properties};
 use crate::sample::Among;
 use crate::search::{Show, Unordered, search};
-use crate::{CliError, ClientArgs, history, id};
+use kotoba_terminal::entity::{edge_record, outcome_record, row_record};
+use kotoba_terminal::output::Output;
+use kotoba_terminal::{CliError, ClientArgs, id};
 
 /// Create, read and change edges (relationships)
 #[derive(Debug, Subcommand)]

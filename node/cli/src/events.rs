@@ -8,8 +8,9 @@ use kotoba_proto::ClusterError;
 use kotoba_proto::v1::{ClusterEvent, EventKind};
 use serde_json::json;
 
-use crate::output::{Output, note};
-use crate::{CliError, ClientArgs, reader};
+use crate::reader;
+use kotoba_terminal::output::{Output, note};
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// Print the cluster's events as they happen: members that join, fail or return, elections, and partition moves
 #[derive(Debug, Args)]
@@ -109,7 +110,7 @@ fn name(kind: EventKind) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::output::{Format, printed};
+    use kotoba_terminal::output::{Format, printed};
 
     fn elected() -> ClusterEvent {
         ClusterEvent {

@@ -9,10 +9,11 @@ use kotoba_graph::change::{Position, time_text};
 use kotoba_proto::v1::FollowStatus;
 use kotoba_proto::{KotobaCluster, Options};
 
-use crate::backup::{Shown, reported, resumable};
-use crate::login::LoginArgs;
-use crate::output::{Output, Record, confirm};
-use crate::{CliError, ClientArgs};
+use crate::backup::{reported, resumable};
+use kotoba_terminal::login::LoginArgs;
+use kotoba_terminal::output::{Output, Record, confirm};
+use kotoba_terminal::shown::Shown;
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// Keep a second cluster up to date with the changes of the first, and promote it
 #[derive(Debug, Subcommand)]
@@ -229,7 +230,7 @@ impl SourceLogin {
         };
         let options = Options {
             deadline: client.deadline(),
-            unreachable_after: crate::UNREACHABLE_AFTER,
+            unreachable_after: kotoba_terminal::UNREACHABLE_AFTER,
             ..Options::default()
         };
         let credentials = login.credentials_for_source()?.like(addresses);

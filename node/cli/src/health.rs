@@ -9,8 +9,8 @@ use kotoba_proto::v1::cluster_service_client::ClusterServiceClient;
 use kotoba_proto::v1::{CheckHealthRequest, CheckHealthResponse, MemberState, MemberStatus};
 use serde_json::json;
 
-use crate::output::Output;
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::output::Output;
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// Check whether the cluster is healthy; the exit code is 1 if it is not
 #[derive(Debug, Args)]
@@ -82,7 +82,7 @@ fn text(health: &CheckHealthResponse) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::output::Format;
+    use kotoba_terminal::output::Format;
 
     fn shown(health: &CheckHealthResponse) -> (String, bool) {
         let mut text = Vec::new();

@@ -9,10 +9,10 @@ use kotoba_proto::v1::value::Kind;
 use kotoba_proto::v1::{GetNodes, PropertyFilter, Query, Value, query, row};
 use kotoba_proto::value::ValueType;
 
-use crate::CliError;
 use crate::node::not_found;
-use crate::output::note;
 use crate::sample::Among;
+use kotoba_terminal::CliError;
+use kotoba_terminal::output::note;
 
 /// Fails where the search begins at nodes that are not there; else says what the words of the search may have meant.
 pub(super) async fn on_nothing(cluster: &KotobaCluster, search: &Search) -> Result<(), CliError> {

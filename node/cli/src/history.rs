@@ -5,9 +5,9 @@ use std::io::Write;
 use clap::Args;
 use kotoba_proto::v1::{GetHistoryResponse, Version};
 
-use crate::entity::row_record;
-use crate::output::{Output, Record};
-use crate::{CliError, id};
+use kotoba_terminal::entity::row_record;
+use kotoba_terminal::output::{Output, Record};
+use kotoba_terminal::{CliError, id};
 
 #[derive(Clone, Copy, Debug, Args)]
 pub struct HistoryArgs {

@@ -7,33 +7,22 @@ mod access;
 mod admin;
 pub mod backup;
 mod bench;
-mod bolt;
 mod bootstrap;
 mod cert;
 mod changes;
 pub mod delete;
 mod edge;
-mod entity;
-mod error;
 mod events;
 mod expected;
-mod export;
 mod filter;
 mod follow;
 mod health;
 mod hint;
 mod history;
-mod id;
 mod issuer;
-mod load;
-mod login;
 mod member;
-mod migrate;
 mod node;
-mod output;
-mod pace;
 mod path;
-mod progress;
 mod property;
 mod query;
 mod reader;
@@ -41,92 +30,22 @@ mod rebalance;
 mod region;
 mod sample;
 mod scale;
-mod scan;
 mod search;
 mod shell;
 mod status;
-mod table;
-pub mod text_file;
 mod traverse;
 mod upgrade;
 mod who_am_i;
 
-use std::io::{BufWriter, Stdout, Write};
-use std::time::Duration;
+use std::io::{BufWriter, Stdout};
 
-use clap::{Args, Subcommand, ValueEnum};
-pub use error::CliError;
+use clap::Subcommand;
 use futures::future::LocalBoxFuture;
-use kotoba_graph::change::Moment;
+use kotoba_proto::Credentials;
 use kotoba_proto::cluster::DatabaseCalls;
-use kotoba_proto::v1::Consistency;
-use kotoba_proto::{ClusterError, Credentials, KotobaCluster, Options};
-#[doc(hidden)]
-pub use load::fuzz;
-pub use output::{Format, Output};
-
-/// A person at a terminal wants to hear soon that no member listens there.
-const UNREACHABLE_AFTER: Duration = Duration::from_secs(2);
-
-/// How to reach a cluster and how to print; every client command takes them.
-#[derive(Clone, Debug, Args)]
-pub struct ClientArgs {
-    /// Client address of a member, as HOST:PORT, or as https://HOST:PORT for TLS; separate several addresses with
-    /// commas
-    #[arg(
-        short,
-        long,
-        global = true,
-        value_name = "ADDR",
-        env = "KOTOBA_CLUSTER",
-        default_value = "127.0.0.1:7700",
-        help_heading = "Client"
-    )]
-    pub cluster: String,
-    /// Database to use [default: the user's home database, or else neo4j]
-    #[arg(long, global = true, value_name = "NAME", value_parser = |name: &str| Ok::<_, String>(kotoba_backup::normal_name(name)), help_heading = "Client")]
-    database: Option<String>,
-    /// Output format: a table, or one JSON object per line
-    #[arg(short, long, global = true, value_enum, default_value_t = Format::Table, help_heading = "Client")]
-    pub output: Format,
-    /// Timeout of one request, including its retries, in seconds
-    #[arg(long, global = true, value_name = "SECONDS", env = "KOTOBA_TIMEOUT_S", default_value_t = 30, value_parser = clap::value_parser!(u64).range(1..=3600), help_heading = "Client")]
-    timeout_s: u64,
-    /// Consistency level, which sets how recent the data of a read must be and when a write counts as done
-    #[arg(long, global = true, value_enum, default_value_t = ConsistencyArg::Strong, help_heading = "Client")]
-    consistency: ConsistencyArg,
-    /// Bookmark that an earlier write printed, for --consistency read-your-writes
-    #[arg(long, global = true, value_name = "TIMESTAMP", help_heading = "Client")]
-    bookmark: Option<u64>,
-    /// Read the graph as it was at this timestamp, such as the bookmark that a write printed, or at a time such as
-    /// 2027-01-14T09:30:00Z
-    #[arg(
-        id = "as_of",
-        long = "as-of",
-        global = true,
-        value_name = "TIMESTAMP",
-        help_heading = "Client"
-    )]
-    moment: Option<Moment>,
-    /// The timestamp of that moment, which is found when the command begins.
-    #[arg(skip)]
-    as_of: Option<u64>,
-    #[command(flatten)]
-    login: login::LoginArgs,
-    /// Read once, when the command begins.
-    #[arg(skip)]
-    credentials: Credentials,
-}
-
-#[derive(Clone, Copy, Debug, ValueEnum)]
-enum ConsistencyArg {
-    /// Read the latest committed data; this needs a majority of the replicas
-    Strong,
-    /// Read data that is at least as recent as --bookmark
-    ReadYourWrites,
-    /// Read a consistent snapshot that is at most about a second old
-    Eventual,
-}
+pub use kotoba_terminal::output::{Format, Output};
+pub use kotoba_terminal::{CliError, ClientArgs};
+use kotoba_transfer::{export, load, migrate};
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -218,7 +137,7 @@ impl Command {
         self,
         client: &ClientArgs,
         host: &dyn backup::Host,
-        output: &mut Output<impl Write>,
+        output: &mut Output<BufWriter<Stdout>>,
     ) -> Result<(), CliError> {
         let credentials = match self {
             Command::Cert(_) => Credentials::default(),
@@ -279,53 +198,5 @@ impl Command {
             Command::WhoAmI(args) => who_am_i::run(args, client, output).await,
             Command::Bootstrap(args) => bootstrap::run(args, client, output).await,
         }
-    }
-}
-
-impl ClientArgs {
-    /// The cluster for one short command.
-    fn connect(&self) -> Result<KotobaCluster, ClusterError> {
-        self.connect_with_patience(UNREACHABLE_AFTER)
-    }
-
-    /// The cluster for work that should outlive a restart of a member.
-    fn connect_with_patience(&self, unreachable_after: Duration) -> Result<KotobaCluster, ClusterError> {
-        let options = Options {
-            deadline: self.deadline(),
-            unreachable_after,
-            consistency: self.consistency.into(),
-            as_of: self.as_of,
-            ..Options::default()
-        };
-        let cluster = KotobaCluster::connect_as(&self.cluster, options, self.credentials.clone())?;
-        cluster.advance_bookmark(self.bookmark.unwrap_or_default());
-        Ok(cluster)
-    }
-
-    fn deadline(&self) -> Duration {
-        Duration::from_secs(self.timeout_s)
-    }
-}
-
-impl From<ConsistencyArg> for Consistency {
-    fn from(argument: ConsistencyArg) -> Self {
-        match argument {
-            ConsistencyArg::Strong => Consistency::Strong,
-            ConsistencyArg::ReadYourWrites => Consistency::ReadYourWrites,
-            ConsistencyArg::Eventual => Consistency::Eventual,
-        }
-    }
-}
-
-/// Returns a text that names the cluster and the database which a client reaches. A load resumes only where it has begun.
-async fn target_id(cluster: &KotobaCluster, cluster_id: String) -> Result<String, ClusterError> {
-    match DatabaseCalls(cluster.clone()).get().await {
-        Ok(database) if database.number > 0 => Ok(format!(
-            "{cluster_id} (database {}, number {})",
-            database.name, database.number
-        )),
-        // A cluster that is being restored refuses this call, and takes its first load in the default database.
-        Ok(_) | Err(ClusterError::Unsupported { .. } | ClusterError::Refused(_)) => Ok(cluster_id),
-        Err(error) => Err(error),
     }
 }

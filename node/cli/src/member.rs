@@ -7,8 +7,8 @@ use std::io::Write;
 use clap::{Args, Subcommand};
 use kotoba_proto::v1::{GetStatusResponse, MemberHealth, MemberState, MemberStatus};
 
-use crate::output::{Output, Record};
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::output::{Output, Record};
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// List, drain and remove the members of the cluster
 #[derive(Debug, Subcommand)]

@@ -7,15 +7,16 @@ use clap::{Args, Subcommand};
 use kotoba_proto::KotobaCluster;
 use kotoba_proto::v1::{CreateNode, DeleteNode, FindNodes, GetNodes, Operation, Row, UpdateNode, Value, row};
 
-use crate::entity::{node_record, outcome_record, row_record};
 use crate::expected::Expected;
 use crate::filter::{FILTER_HELP, FilterArg, filters};
 use crate::history::HistoryArgs;
-use crate::output::Output;
 use crate::property::{PROPERTY_HELP, PropertyArg, properties};
 use crate::sample::Among;
 use crate::search::{Show, Unordered, search};
-use crate::{CliError, ClientArgs, delete, history, id};
+use crate::{delete, history};
+use kotoba_terminal::entity::{node_record, outcome_record, row_record};
+use kotoba_terminal::output::Output;
+use kotoba_terminal::{CliError, ClientArgs, id};
 
 /// Create, read and change nodes
 #[derive(Debug, Subcommand)]

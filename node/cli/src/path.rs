@@ -8,10 +8,10 @@ use kotoba_proto::v1::{Direction, Row, ShortestPath, row};
 use serde_json::Value;
 
 use crate::edge::DirectionArg;
-use crate::entity::{abbreviated, properties_record, unknown_row};
-use crate::output::{Output, Record};
 use crate::traverse::MAX_DEPTH;
-use crate::{CliError, ClientArgs, id};
+use kotoba_terminal::entity::{abbreviated, properties_record, unknown_row};
+use kotoba_terminal::output::{Output, Record};
+use kotoba_terminal::{CliError, ClientArgs, id};
 
 /// Find one shortest path between two nodes; the same graph always gives the same path
 #[derive(Debug, Args)]
@@ -104,7 +104,7 @@ mod tests {
     use kotoba_proto::v1::{Edge, Node};
 
     use super::*;
-    use crate::output::{Format, printed};
+    use kotoba_terminal::output::{Format, printed};
 
     #[test]
     fn nodes_and_edges_of_a_path_share_their_columns() {

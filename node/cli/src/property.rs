@@ -5,7 +5,7 @@ use std::str::FromStr;
 use kotoba_proto::v1::Value;
 use kotoba_proto::value::{ParseValueError, Properties, ValueType};
 
-use crate::CliError;
+use kotoba_terminal::CliError;
 
 /// Divides the elements of a list on the command line.
 pub(super) const LIST_SEPARATOR: char = ';';

@@ -9,10 +9,10 @@ use kotoba_proto::v1::{GetStatusResponse, MemberHealth, MemberState, MemberStatu
 use tokio::time::sleep;
 
 use crate::admin::Admin;
-use crate::output::{Output, Record};
-use crate::progress::Bar;
 use crate::status::{balance_line, splits_line};
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::output::{Output, Record};
+use kotoba_terminal::progress::Bar;
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// Often enough for a person who watches.
 const ASK_EVERY: Duration = Duration::from_millis(500);

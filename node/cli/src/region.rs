@@ -6,9 +6,9 @@ use clap::{Args, Subcommand};
 use kotoba_proto::v1::{RegionStatus, SetRegionsRequest};
 
 use crate::admin::Admin;
-use crate::output::{Output, Record};
 use crate::rebalance::{peer_to_ask, until_balanced};
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::output::{Output, Record};
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// List the regions of the cluster, and choose those that hold the data
 #[derive(Debug, Subcommand)]

@@ -8,9 +8,9 @@ use kotoba_proto::v1::scale_request::{Automatic, PartitionCount, ReplicationFact
 use kotoba_state::placement::MAX_PARTITIONS;
 
 use crate::admin::Admin;
-use crate::output::{Output, Record, confirm};
 use crate::rebalance::{peer_to_ask, until_balanced};
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::output::{Output, Record, confirm};
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// Change the number of copies or of partitions while the cluster serves
 #[derive(Debug, Args)]

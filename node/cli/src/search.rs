@@ -8,13 +8,13 @@ use kotoba_proto::cluster::{Cursor, Search};
 use kotoba_proto::v1::{Query, Row, query};
 
 use crate::filter::{ORDER_HELP, OrderArg};
-use crate::output::{Output, Record, note};
-use crate::{CliError, hint};
+use crate::hint;
+use kotoba_terminal::CliError;
+use kotoba_terminal::PAGE_ROWS;
+use kotoba_terminal::output::{Output, Record, note};
 
 /// Rows a person can take in; more are one flag away.
 const DEFAULT_LIMIT: u64 = 100;
-/// Rows of one page under --all: enough that pages cost nothing, few enough that one takes moments.
-pub(super) const PAGE_ROWS: u64 = 10_000;
 
 /// How much of an answer a search prints.
 #[derive(Clone, Debug, Args)]

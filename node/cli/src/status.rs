@@ -7,8 +7,9 @@ use kotoba_proto::v1::upgrade_status::State;
 use kotoba_proto::v1::{GetStatusResponse, MoveStatus, PartitionStatus, ReplicaRole, ReplicaStatus};
 use serde_json::{Value, json};
 
-use crate::output::{Format, Output, Record};
-use crate::{CliError, ClientArgs, member, region, table};
+use crate::{member, region};
+use kotoba_terminal::output::{Format, Output, Record};
+use kotoba_terminal::{CliError, ClientArgs, table};
 
 /// Show the state of the members, of replication and of partition moves
 #[derive(Debug, Args)]
@@ -330,7 +331,7 @@ mod tests {
     use kotoba_proto::v1::{ClusterStats, MemberHealth, MemberState, MemberStatus, RebalanceStatus, ReplicationHealth};
 
     use super::*;
-    use crate::output::printed;
+    use kotoba_terminal::output::printed;
 
     fn status() -> GetStatusResponse {
         let member = |id: u64| MemberStatus {

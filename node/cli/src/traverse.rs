@@ -6,12 +6,12 @@ use clap::Args;
 use kotoba_proto::v1::{Direction, Row, Traverse};
 
 use crate::edge::DirectionArg;
-use crate::entity::row_record;
 use crate::filter::{FILTER_HELP, FilterArg, filters};
-use crate::output::{Output, Record};
 use crate::sample::Among;
 use crate::search::{Show, Unordered, search};
-use crate::{CliError, ClientArgs, id};
+use kotoba_terminal::entity::row_record;
+use kotoba_terminal::output::{Output, Record};
+use kotoba_terminal::{CliError, ClientArgs, id};
 
 /// Deepest traversal and longest path that members accept.
 pub(super) const MAX_DEPTH: i64 = 32;
@@ -109,7 +109,7 @@ mod tests {
     use kotoba_proto::v1::{Node, row};
 
     use super::*;
-    use crate::output::{Format, printed};
+    use kotoba_terminal::output::{Format, printed};
 
     #[test]
     fn each_row_says_its_depth() {

@@ -10,9 +10,9 @@ use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
 use crate::admin::Admin;
-use crate::output::Output;
 use crate::rebalance::peer_to_ask;
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::output::Output;
+use kotoba_terminal::{CliError, ClientArgs};
 
 const ASK_EVERY: Duration = Duration::from_millis(200);
 

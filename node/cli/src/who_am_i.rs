@@ -6,8 +6,8 @@ use clap::Args;
 use kotoba_proto::v1::{Assignment, WhoAmIResponse};
 
 use crate::admin::Admin;
-use crate::output::{Output, Record};
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::output::{Output, Record};
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// Show the identity of the process at a peer address, and whether it belongs to a cluster
 #[derive(Debug, Args)]

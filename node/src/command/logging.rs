@@ -14,7 +14,7 @@ const FILTER: &str = "KOTOBA_LOG";
 /// Variable that chooses the form.
 const FORM: &str = "KOTOBA_LOG_FORMAT";
 /// Targets that released filters name as modules of `kotoba_node`, and where they are.
-const ALIASES: [(&str, &str); 7] = [
+const ALIASES: [(&str, &str); 8] = [
     ("kotoba_node::raft", "kotoba_raft"),
     ("kotoba_node::transaction", "kotoba_transaction"),
     ("kotoba_node::gateway", "kotoba_gateway"),
@@ -22,6 +22,8 @@ const ALIASES: [(&str, &str); 7] = [
     ("kotoba_node::router", "kotoba_cluster::router"),
     ("kotoba_node::peer", "kotoba_cluster::peers"),
     ("kotoba_node::cli", "kotoba_cli"),
+    // The first alias that fits applies, so this one stands for the remaining modules.
+    ("kotoba_node::", "kotoba_server::"),
 ];
 
 /// These modules log an error for each call that meets a stopped replica, as some do at every split, move and shutdown. If a
@@ -92,6 +94,14 @@ mod tests {
         assert!(!is_logged("info,openraft=error", "openraft::raft::raft_inner"));
         assert!(is_logged("info,openraft=error", "openraft::core::raft_core"));
         assert!(is_logged("info,openraft=debug", "openraft::raft::raft_inner"));
+    }
+
+    #[test]
+    fn a_module_of_the_server_is_selected_by_its_released_name() {
+        let targets: tracing_subscriber::filter::Targets =
+            with_crates("info,kotoba_node::member=debug").parse().unwrap();
+        assert!(targets.would_enable("kotoba_server::member::runtime", &tracing::Level::DEBUG));
+        assert!(!targets.would_enable("kotoba_server::services", &tracing::Level::DEBUG));
     }
 
     #[test]

@@ -214,7 +214,7 @@ fn a_script_of_apoc_runs_and_the_exported_schema_creates_its_constraint_again() 
             assert!(output.status.success(), "{}", stderr(&output));
             String::from_utf8_lossy(&output.stdout).into_owned() + &stderr(&output)
         };
-        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/cli/tests/files/apoc.cypher");
+        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/transfer/tests/files/apoc.cypher");
         printed(&cluster, &["query", "--file", script]).await;
         printed(
             &cluster,

@@ -85,11 +85,11 @@ fn without_chunks(mut chunks: &[u8]) -> Vec<u8> {
 }
 
 fn load(input: &[u8]) {
-    kotoba_cli::fuzz::read_file(file_with(input, ".csv").path());
+    kotoba_transfer::fuzz::read_file(file_with(input, ".csv").path());
 }
 
 fn document(input: &[u8]) {
-    kotoba_cli::fuzz::read_document(file_with(input, ".txt").path());
+    kotoba_transfer::fuzz::read_document(file_with(input, ".txt").path());
 }
 
 fn file_with(input: &[u8], ending: &str) -> tempfile::NamedTempFile {

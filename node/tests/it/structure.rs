@@ -8,7 +8,7 @@ use std::process::Command;
 use serde::Deserialize;
 
 /// Each crate, without `kotoba-`, and those of ours that it uses. docs/architecture.md draws the same.
-const ARROWS: [(&str, &[&str]); 29] = [
+const ARROWS: [(&str, &[&str]); 32] = [
     ("testing", &[]),
     ("simulator", &["testing"]),
     ("conformance", &["cypher", "graph", "testing"]),
@@ -65,17 +65,25 @@ const ARROWS: [(&str, &[&str]); 29] = [
     ),
     ("backup", &["graph", "proto", "state", "tls"]),
     (
-        "cli",
+        "terminal",
+        &["backup", "bolt", "graph", "import", "proto", "temporal", "tls", "wire"],
+    ),
+    (
+        "transfer",
         &[
-            "backup", "bolt", "drive", "graph", "import", "proto", "state", "temporal", "tls", "wire",
+            "backup", "bolt", "graph", "import", "proto", "state", "temporal", "terminal", "wire",
         ],
     ),
     (
-        "node",
+        "cli",
         &[
-            "backup",
+            "backup", "bolt", "drive", "graph", "import", "proto", "state", "terminal", "tls", "transfer", "wire",
+        ],
+    ),
+    (
+        "server",
+        &[
             "bolt",
-            "cli",
             "cluster",
             "cypher",
             "gateway",
@@ -88,6 +96,10 @@ const ARROWS: [(&str, &[&str]); 29] = [
             "transaction",
             "wire",
         ],
+    ),
+    (
+        "node",
+        &["backup", "cli", "cluster", "proto", "raft", "server", "state"],
     ),
     ("operator", &["proto", "tls"]),
     ("kubectl", &["operator", "proto"]),
@@ -108,7 +120,7 @@ const CONFINED: [(&str, &[&str]); 5] = [
             "raft",
             "cluster",
             "cli",
-            "node",
+            "server",
             "operator",
             "kubectl",
             "bench",

@@ -99,8 +99,7 @@ async fn connect(admin: &Admin, target: &Target, port: Port) -> Result<Channel, 
         address,
     })?;
     let connector = Connector::new(target.tls.clone(), port == Port::Users).within(CONNECT_TIMEOUT);
-    endpoint
-        .connect_with_connector(connector)
+    kotoba_proto::channel::connect(endpoint, connector)
         .await
         .map_err(|source| CallError::Connect {
             pod: target.pod.clone(),

@@ -4,8 +4,8 @@
 //! of a killed machine never end.
 
 use std::fs::{self, File};
+use std::os::unix::net::UnixDatagram;
 use std::process::{Command, Stdio};
-use std::sync::Mutex;
 use std::time::Duration;
 use std::{env, io, thread};
 
@@ -19,6 +19,8 @@ const CHILD_VARIABLE: &str = "KOTOBA_SIMULATION_CHILD";
 const REPORT_FILE: &str = "report";
 /// A failure shows this many of the last lines that the run has printed.
 const SHOWN_LINES: usize = 100;
+/// No computer runs more simulations than this at the same time.
+const MAX_PARALLEL_RUNS: usize = 4_096;
 
 /// The result of a run that has passed.
 #[derive(Debug, PartialEq, Eq)]
@@ -72,7 +74,7 @@ impl Simulation {
             .arg("--test-threads=2")
             .env(
                 CHILD_VARIABLE,
-                format!("{seed} {} {}", processor.0, directory.path().display()),
+                format!("{seed} {} {}", processor.number, directory.path().display()),
             )
             .env("TMPDIR", path_of_descriptor(TEMPORARY_DIRECTORY))
             // A larger cache in each thread saves time in the allocator.
@@ -138,27 +140,32 @@ fn temporary_directory() -> io::Result<TempDir> {
     tempfile::tempdir()
 }
 
-/// A number that no other running child of this process has.
-struct Processor(usize);
-
-static TAKEN_PROCESSORS: Mutex<Vec<usize>> = Mutex::new(Vec::new());
+/// The lowest number that no other running simulation on this computer has.
+struct Processor {
+    number: usize,
+    /// An abstract socket with the number in its name reserves it. The kernel frees the name even if this process is killed.
+    _reservation: UnixDatagram,
+}
 
 impl Processor {
     fn take() -> Self {
-        let mut taken = TAKEN_PROCESSORS.lock().expect("nothing panics under this lock");
-        // Test programs that run at the same time should not all begin with the same processor.
-        let mut number = std::process::id() as usize;
-        while taken.contains(&number) {
-            number += 1;
-        }
-        taken.push(number);
-        Processor(number)
+        (0..MAX_PARALLEL_RUNS)
+            .find_map(|number| {
+                let _reservation = reserve(&format!("kotoba-simulation-{number}")).ok()?;
+                Some(Processor { number, _reservation })
+            })
+            .expect("a number is free, and sockets can be opened")
     }
 }
 
-impl Drop for Processor {
-    fn drop(&mut self) {
-        let mut taken = TAKEN_PROCESSORS.lock().expect("nothing panics under this lock");
-        taken.retain(|number| *number != self.0);
-    }
+#[cfg(target_os = "linux")]
+fn reserve(name: &str) -> io::Result<UnixDatagram> {
+    use std::os::linux::net::SocketAddrExt;
+
+    UnixDatagram::bind_addr(&std::os::unix::net::SocketAddr::from_abstract_name(name)?)
+}
+
+#[cfg(not(target_os = "linux"))]
+fn reserve(_: &str) -> io::Result<UnixDatagram> {
+    Err(io::ErrorKind::Unsupported.into())
 }

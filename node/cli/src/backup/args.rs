@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand, value_parser};
 use kotoba_backup::{Choice, DatabaseChoice, Goal, Retention, Target, normal_name};
 
-use crate::CliError;
+use kotoba_terminal::CliError;
 
 /// Create, list, check and delete backups
 #[derive(Debug, Subcommand)]

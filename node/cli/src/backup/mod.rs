@@ -1,7 +1,6 @@
 //! `kotoba backup` and `kotoba restore`.
 
 mod args;
-mod progress;
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -17,12 +16,12 @@ use kotoba_backup::{
 };
 use kotoba_graph::change::time_text;
 use kotoba_proto::{KotobaCluster, Options};
-pub(crate) use progress::Shown;
+use kotoba_terminal::shown::Shown;
 use tempfile::TempDir;
 use tokio::signal::unix::{SignalKind, signal};
 
-use crate::output::{Output, Record};
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::output::{Output, Record};
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// What these commands need of the program around them, which knows how a member stores its data.
 pub trait Host {

@@ -6,8 +6,8 @@ use kotoba_proto::{ClusterError, KotobaCluster};
 use rand::Rng;
 use rand::distr::Alphanumeric;
 
-use crate::output::Format;
-use crate::progress::Bar;
+use kotoba_terminal::output::Format;
+use kotoba_terminal::progress::Bar;
 
 /// What every run labels its nodes with.
 pub(super) const LABEL: &str = "KotobaBench";

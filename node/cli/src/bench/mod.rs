@@ -16,9 +16,9 @@ use tokio_util::sync::CancellationToken;
 
 use self::graph::Graph;
 use self::work::Mix;
-use crate::output::Output;
-use crate::progress::Bar;
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::output::Output;
+use kotoba_terminal::progress::Bar;
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// Measure the throughput and latency of a cluster from this machine
 #[derive(Clone, Debug, Args)]

@@ -3,7 +3,7 @@
 use kotoba_drive::{Measured, Times};
 
 use super::work::Work;
-use crate::output::Record;
+use kotoba_terminal::output::Record;
 
 pub(super) fn records(measured: &Measured<Work>) -> Vec<Record> {
     let seconds = measured.took.as_secs_f64();

@@ -11,7 +11,7 @@ use reqwest::redirect::Policy;
 use reqwest::{Certificate, Client};
 use serde::Deserialize;
 
-use crate::CliError;
+use kotoba_terminal::CliError;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 const MAX_BODY_BYTES: usize = 512 << 10;

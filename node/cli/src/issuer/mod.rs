@@ -13,8 +13,9 @@ use kotoba_proto::terminal::printable;
 use kotoba_proto::v1::{GroupRole, Issuer, ListedIssuer, SetIssuerKeysRequest, SetIssuerRequest, SubjectUser};
 
 use self::discovery::Discovery;
-use crate::output::{Output, Record};
-use crate::{CliError, ClientArgs, text_file};
+use kotoba_import::text_file;
+use kotoba_terminal::output::{Output, Record};
+use kotoba_terminal::{CliError, ClientArgs};
 
 const SYNC_EVERY: Duration = Duration::from_secs(60);
 

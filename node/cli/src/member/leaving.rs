@@ -11,10 +11,10 @@ use tokio::time::sleep;
 
 use super::LeavingArgs;
 use crate::admin::Admin;
-use crate::output::{Output, Record};
-use crate::progress::Bar;
 use crate::rebalance::peer_to_ask;
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::output::{Output, Record};
+use kotoba_terminal::progress::Bar;
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// Often enough for a person who watches.
 const ASK_EVERY: Duration = Duration::from_millis(500);

@@ -7,8 +7,8 @@ use kotoba_proto::ClusterError;
 use kotoba_proto::v1::Cell;
 
 use super::{cell, print};
-use crate::output::Output;
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::output::Output;
+use kotoba_terminal::{CliError, ClientArgs};
 
 const LIST: &str =
     "SHOW INDEXES YIELD name, state, populationPercent, type, entityType, labelsOrTypes, properties, owningConstraint";

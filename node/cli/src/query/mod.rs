@@ -1,6 +1,5 @@
 //! `kotoba query`: Cypher from an argument, a file or standard input.
 
-pub mod cell;
 pub mod formulas;
 pub mod index;
 pub mod script;
@@ -19,10 +18,11 @@ use kotoba_proto::value::Properties;
 use self::formulas::Formulas;
 use self::script::{line_breaks, pieces};
 use self::script_reader::{Part, ScriptReader};
-use crate::output::{Format, Output, ROWS_PER_TABLE, note};
 use crate::property::{PROPERTY_HELP, PropertyArg, properties};
-use crate::table::Table;
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::cell;
+use kotoba_terminal::output::{Format, Output, ROWS_PER_TABLE, note};
+use kotoba_terminal::table::Table;
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// Run Cypher statements, each in its own transaction, and stop at the first error
 #[derive(Debug, Args)]

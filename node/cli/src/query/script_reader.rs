@@ -9,7 +9,7 @@ use kotoba_graph::limits::MAX_STATEMENT_BYTES;
 use kotoba_import::text::{self, Text};
 
 use super::script::{line_breaks, settled_length};
-use crate::CliError;
+use kotoba_terminal::CliError;
 
 const READ_BYTES: usize = 256 << 10;
 

@@ -6,7 +6,7 @@ use futures::future::join_all;
 use kotoba_proto::v1::cluster_service_client::ClusterServiceClient;
 use kotoba_proto::v1::{GetStatusRequest, MemberStatus};
 
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// The default distance from a member's Bolt port to its client port.
 const BOLT_BELOW_CLIENT: u16 = 13;

@@ -12,13 +12,13 @@ use kotoba_wire::{Encoding, cell_message};
 
 use super::printer::Printer;
 use super::session::{Session, Transaction};
-use crate::CliError;
-use crate::bolt::map;
-use crate::output::{Output, note};
-use crate::query::cell::literal;
 use crate::query::formulas::Formulas;
 use crate::query::script::{line_breaks, pieces};
 use crate::query::script_reader::ScriptReader;
+use kotoba_terminal::CliError;
+use kotoba_terminal::bolt::map;
+use kotoba_terminal::cell::literal;
+use kotoba_terminal::output::{Output, note};
 
 pub const COMMANDS: [&str; 11] = [
     ":asof",

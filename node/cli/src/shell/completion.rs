@@ -6,7 +6,7 @@ use kotoba_proto::terminal::printable;
 
 use super::command::COMMANDS;
 use super::session::Session;
-use crate::bolt::map;
+use kotoba_terminal::bolt::map;
 
 const KEYWORDS: &str = "AND AS ASC CALL CASE CONSTRAINT CONSTRAINTS CONTAINS CREATE DELETE DESC DETACH DISTINCT DROP ELSE END ENDS EXISTS \
     EXPLAIN FILTER FOR FOREACH GROUP IN INDEX INDEXES IS LET LIMIT MATCH MERGE NEXT NOT NULL ON OPTIONAL OR ORDER PROFILE REMOVE REQUIRE \

@@ -62,7 +62,7 @@ impl Grid {
             .window
             .saturating_sub(DIVIDER.width() * wanted.len().saturating_sub(1));
         // Rows that are yet to come may be a little wider.
-        let slack = if self.rows.len() >= crate::output::ROWS_PER_TABLE {
+        let slack = if self.rows.len() >= kotoba_terminal::output::ROWS_PER_TABLE {
             4
         } else {
             0

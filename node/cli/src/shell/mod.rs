@@ -16,12 +16,12 @@ use kotoba_proto::value::Properties;
 
 use self::command::{Flow, Shell};
 use self::session::Session;
-use crate::output::Output;
 use crate::property::{PROPERTY_HELP, PropertyArg, properties};
 use crate::query::Remainder;
 use crate::query::formulas::Formulas;
 use crate::query::script_reader::ScriptReader;
-use crate::{CliError, ClientArgs};
+use kotoba_terminal::output::Output;
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// Open an interactive Cypher shell, with history, completion and transactions
 #[derive(Debug, Args)]

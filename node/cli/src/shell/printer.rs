@@ -11,10 +11,10 @@ use kotoba_wire::{Encoding, cell_message};
 
 use super::grid::Grid;
 use super::session::Rows;
-use crate::bolt::field;
-use crate::output::{Format, Output, ROWS_PER_TABLE};
-use crate::query::cell;
 use crate::query::formulas::Formulas;
+use kotoba_terminal::bolt::field;
+use kotoba_terminal::cell;
+use kotoba_terminal::output::{Format, Output, ROWS_PER_TABLE};
 
 pub struct Printer<'a, W> {
     output: &'a mut Output<W>,

@@ -14,9 +14,9 @@ use rustyline::{CompletionType, Config, Context, Editor, Helper};
 use super::command::{Flow, Shell};
 use super::completion::Names;
 use super::session::Transaction;
-use crate::CliError;
-use crate::output::note;
 use crate::query::script::complete_length;
+use kotoba_terminal::CliError;
+use kotoba_terminal::output::note;
 
 const HISTORY_ENTRIES: usize = 2_000;
 

@@ -10,8 +10,8 @@ use kotoba_proto::ClusterError;
 use kotoba_proto::Credentials;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-use crate::CliError;
-use crate::bolt::{BEGIN, COMMIT, Connection, PULL, RESET, ROUTE, RUN, field, map, strings};
+use kotoba_terminal::CliError;
+use kotoba_terminal::bolt::{BEGIN, COMMIT, Connection, PULL, RESET, ROUTE, RUN, field, map, strings};
 
 const FAILED: &str = "the transaction has failed, and its changes are discarded: end it with :rollback";
 

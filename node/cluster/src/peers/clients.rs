@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use kotoba_proto::calls::CallChannel;
+use kotoba_proto::channel::connect_lazily;
 use kotoba_proto::pulse::Pulse;
 use kotoba_proto::v1::Envelope;
 use kotoba_proto::v1::peer_service_client::PeerServiceClient;
@@ -144,12 +145,12 @@ pub fn client_at(
 pub fn lazy_channel(connector: &Connector, address: &str, call_timeout: Duration) -> Result<Channel, DialError> {
     let endpoint =
         Endpoint::from_shared(format!("http://{address}")).map_err(|_| DialError::Address(address.to_owned()))?;
-    Ok(endpoint
+    let endpoint = endpoint
         .timeout(call_timeout)
         .http2_keep_alive_interval(KEEPALIVE_INTERVAL)
         .keep_alive_timeout(KEEPALIVE_TIMEOUT)
-        .keep_alive_while_idle(true)
-        .connect_with_connector_lazy(connector.clone().within(CONNECT_TIMEOUT)))
+        .keep_alive_while_idle(true);
+    Ok(connect_lazily(endpoint, connector.clone().within(CONNECT_TIMEOUT)))
 }
 
 fn with_limits<T>(channel: T) -> PeerServiceClient<T>

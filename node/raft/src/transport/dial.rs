@@ -100,8 +100,7 @@ impl Dialer {
             .ok_or(DialError::UnknownMember(self.to))?;
         let endpoint = endpoint(&address)?;
         let connector = self.connector.clone().within(CONNECT_TIMEOUT);
-        let channel = endpoint
-            .connect_with_connector(connector)
+        let channel = kotoba_proto::channel::connect(endpoint, connector)
             .await
             .map_err(|source| DialError::Connect {
                 member: self.to,

@@ -21,7 +21,6 @@ pub use self::rules::creating_statement;
 use super::context::lock;
 use super::counts::counts;
 use super::cursor::candidates;
-use super::join::until;
 use super::procedure::{Invocation, NativeProcedure};
 use super::request::{Listing, Request};
 use super::update::set_property;

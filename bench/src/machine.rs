@@ -37,15 +37,10 @@ pub fn describe(settings: &Settings) -> Result<Conditions> {
         .as_ref()
         .map(|etcd| version(etcd, "--version"))
         .transpose()?;
-    let postgres = programs
-        .postgres
-        .as_ref()
-        .map(|folder| version(&folder.join("postgres"), "--version"))
-        .transpose()?;
     Ok(Conditions {
         machine: machine()?,
         kotoba: version(&programs.kotoba, "--version")?,
-        peers: etcd.into_iter().chain(postgres).collect(),
+        peers: etcd.into_iter().collect(),
         rounds: settings.rounds,
         seconds: settings.duration.as_secs(),
         delay_ms: settings.delay.as_millis() as u64,

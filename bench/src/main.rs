@@ -3,19 +3,18 @@
 mod algorithms;
 mod backups;
 mod bars;
+mod bolt;
 mod bulk;
 mod cell;
 mod certificates;
 mod changes;
 mod creates;
-mod cypher;
 mod delay;
 mod failover;
 mod goals;
 mod headlines;
 mod idle;
 mod interrupt;
-mod load;
 mod machine;
 mod measure;
 mod members;
@@ -38,8 +37,6 @@ mod splits;
 mod steady;
 mod stream;
 mod table;
-mod tls;
-mod traversal;
 mod workload;
 mod writers;
 
@@ -73,12 +70,6 @@ struct Args {
     /// The binary `etcd`; without it only KotobaDB is measured
     #[arg(long)]
     etcd: Option<PathBuf>,
-    /// The folder of PostgreSQL's programs; without it PostgreSQL is left out
-    #[arg(long)]
-    postgres: Option<PathBuf>,
-    /// A folder with `redis-server` and `falkordb.so`; without it FalkorDB is left out
-    #[arg(long)]
-    falkordb: Option<PathBuf>,
     /// A script that runs Neo4j in the foreground, given a folder and a loopback address; without it Neo4j is left out
     #[arg(long)]
     neo4j: Option<PathBuf>,
@@ -139,8 +130,6 @@ async fn run(args: Args) -> Result<()> {
         programs: Programs {
             kotoba: args.kotoba,
             etcd: args.etcd,
-            postgres: args.postgres,
-            falkordb: args.falkordb,
             neo4j: args.neo4j,
         },
         data_dir: args.data_dir,

@@ -6,8 +6,8 @@ use clap::ValueEnum;
 use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
-    algorithms, backups, bulk, changes, creates, cypher, failover, idle, load, neighbours, recovery, regions, search,
-    splits, stream, tls, traversal, workload, writers,
+    algorithms, backups, bulk, changes, creates, failover, idle, neighbours, recovery, regions, search, splits, stream,
+    workload, writers,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -20,12 +20,10 @@ pub enum Part {
     Members,
     /// The estimated capacity of five members with five copies, and of three members with two read replicas
     Copies,
-    /// The time and disk space of a first and an ordinary load, and reads with a small cache, compared with Neo4j
+    /// The time and disk space of a first and an ordinary and reads with a small cache, compared with Neo4j
     FirstLoad,
     /// A graph that outgrows a member with 4 GiB, compared with Neo4j; its files stay in the data directory
     BeyondMemory,
-    /// The statements of `workload` on a graph that is larger than the cache, and a scan on six members
-    Large,
     /// Vector and full-text search, compared with Neo4j
     Search,
     /// Graph algorithms, compared with Neo4j's Graph Data Science library and NetworKit; this needs 20 GiB of memory
@@ -34,10 +32,6 @@ pub enum Part {
     Creates,
     /// Cypher transactions that compete for the same nodes, compared with Neo4j
     Writers,
-    /// Traversals of one to three hops
-    Traversal,
-    /// Statements over Bolt, compared with PostgreSQL and FalkorDB
-    Cypher,
     /// How long clients wait when a leader is killed
     Failover,
     /// One cluster in three regions with read replicas, compared with etcd; this needs root
@@ -50,8 +44,6 @@ pub enum Part {
     Idle,
     /// How soon a member with much data serves again after a kill
     Recovery,
-    /// `kotoba load` of a large file
-    Load,
     /// Loading a large graph and deleting a tenth of it while other clients work
     Bulk,
     /// Latency of an ordinary client while greedy clients run
@@ -60,45 +52,36 @@ pub enum Part {
     Backups,
     /// What the change stream costs, and how closely a follower keeps up
     Stream,
-    /// Creates and reads with and without TLS, compared with etcd
-    Tls,
 }
 
 impl Part {
     /// The page has its sections in this order.
-    pub const ALL: [Part; 25] = [
+    pub const ALL: [Part; 20] = [
         Part::Workload,
         Part::Writes,
         Part::Members,
         Part::Copies,
         Part::FirstLoad,
         Part::BeyondMemory,
-        Part::Large,
         Part::Search,
         Part::Algorithms,
-        Part::Cypher,
         Part::Creates,
         Part::Writers,
-        Part::Traversal,
         Part::Failover,
         Part::Regions,
         Part::Changes,
         Part::Splits,
         Part::Idle,
         Part::Recovery,
-        Part::Load,
         Part::Bulk,
         Part::Neighbours,
         Part::Backups,
         Part::Stream,
-        Part::Tls,
     ];
 
     pub async fn measure(self, settings: &Settings) -> Result<Report> {
         match self {
             Part::Creates => creates::measure(settings).await,
-            Part::Traversal => traversal::measure(settings).await,
-            Part::Cypher => cypher::measure(settings).await,
             Part::Failover => failover::measure(settings).await,
             Part::Regions => regions::measure(settings).await,
             Part::Changes => changes::measure(settings).await,
@@ -109,18 +92,15 @@ impl Part {
             Part::Neighbours => neighbours::measure(settings).await,
             Part::Backups => backups::measure(settings).await,
             Part::Stream => stream::measure(settings).await,
-            Part::Tls => tls::measure(settings).await,
             Part::Workload => workload::measure(settings).await,
             Part::Writes => workload::writes::measure(settings).await,
             Part::Members => workload::members::measure(settings).await,
             Part::Copies => workload::copies::measure(settings).await,
             Part::FirstLoad => workload::first_load::measure(settings).await,
             Part::BeyondMemory => workload::beyond_memory::measure(settings).await,
-            Part::Large => workload::large::measure(settings).await,
             Part::Search => search::measure(settings).await,
             Part::Algorithms => algorithms::measure(settings).await,
             Part::Writers => writers::measure(settings).await,
-            Part::Load => load::measure(settings).await,
         }
     }
 }

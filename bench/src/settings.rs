@@ -12,10 +12,6 @@ use crate::operation::Operation;
 pub struct Programs {
     pub kotoba: PathBuf,
     pub etcd: Option<PathBuf>,
-    /// A folder of several.
-    pub postgres: Option<PathBuf>,
-    /// The folder of its server and its module.
-    pub falkordb: Option<PathBuf>,
     /// A script that starts it.
     pub neo4j: Option<PathBuf>,
 }
@@ -48,7 +44,6 @@ pub struct Sizes {
     pub changed: u64,
     pub idle: Duration,
     pub recovery_mib: u64,
-    pub load: u64,
     pub bulk_nodes: u64,
     pub workload_percent: u64,
     pub beyond_memory_percent: u64,
@@ -76,9 +71,6 @@ pub struct SizeArgs {
     /// Recovery: text that a member has before it is killed, in MiB [default: 1024, quick 32]
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=65_536))]
     recovery_mib: Option<u64>,
-    /// Load: rows of the file [default: 10000000, quick 200000]
-    #[arg(long, value_parser = clap::value_parser!(u64).range(100_000..=100_000_000))]
-    load_rows: Option<u64>,
     /// Bulk: nodes of the graph, which has twice as many relationships [default: 3000000, quick 300000]
     #[arg(long, value_parser = clap::value_parser!(u64).range(200_000..=100_000_000))]
     bulk_nodes: Option<u64>,
@@ -104,7 +96,6 @@ impl SizeArgs {
             changed,
             idle,
             recovery_mib,
-            load,
             bulk_nodes,
             workload_percent,
             beyond_memory_percent,
@@ -117,7 +108,6 @@ impl SizeArgs {
             changed: self.changed_nodes.unwrap_or(changed),
             idle: self.idle_seconds.map_or(idle, Duration::from_secs),
             recovery_mib: self.recovery_mib.unwrap_or(recovery_mib),
-            load: self.load_rows.unwrap_or(load),
             bulk_nodes: self.bulk_nodes.unwrap_or(bulk_nodes),
             workload_percent: self.workload_percent.unwrap_or(workload_percent),
             beyond_memory_percent: self.beyond_memory_percent.unwrap_or(beyond_memory_percent),
@@ -134,7 +124,6 @@ impl Sizes {
         changed: 100_000,
         idle: Duration::from_secs(20),
         recovery_mib: 1_024,
-        load: 10_000_000,
         bulk_nodes: 3_000_000,
         workload_percent: 100,
         beyond_memory_percent: 2_500,
@@ -148,7 +137,6 @@ impl Sizes {
         changed: 10_000,
         idle: Duration::from_secs(3),
         recovery_mib: 32,
-        load: 200_000,
         bulk_nodes: 300_000,
         workload_percent: 5,
         beyond_memory_percent: 5,

@@ -1,15 +1,14 @@
 //! A large graph is loaded and a tenth of it deleted, by the command line: how fast, and what other clients notice of it.
 
 mod files;
-mod postgres;
 mod run;
+mod timeline;
 
 use anyhow::{Context, Result};
 use tempfile::TempDir;
 
 use self::run::{BYSTANDER_PER_S, RETENTION_S, Run};
 use crate::goals::Bound::{AtLeast, AtMost};
-use crate::peer::postgres::Server;
 use crate::report::Report;
 use crate::settings::Settings;
 use crate::table::Table;
@@ -53,15 +52,6 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
             .await?
             .all(folder.path())
             .await?;
-        if let Some(programs) = &settings.programs.postgres {
-            let server = Server::start(programs, settings).await?;
-            let [of_nodes, of_relationships] = postgres::copy(&server, folder.path(), graph).await?;
-            tables.rates.enter(
-                "PostgreSQL's COPY, one copy",
-                nodes,
-                [of_nodes, of_relationships, f64::NAN],
-            );
-        }
     }
     Ok(report(&tables, nodes))
 }
@@ -75,8 +65,7 @@ fn report(Tables { rates, steps, disk }: &Tables, nodes: u64) -> Report {
          a tenth of the nodes. The members keep old versions for {RETENTION_S} s, so that the space of \
          deleted data is freed within the run.\n\n\
          During each step, other clients send creates, edges, updates of two nodes and traversals, each at a \
-         fixed rate of {BYSTANDER_PER_S} per second. If PostgreSQL is measured too, it has indexes on the \
-         ids, the label and both directions, and foreign keys for both ends of a relationship."
+         fixed rate of {BYSTANDER_PER_S} per second."
     );
     Report::new("A large graph", &about)
         .table(rates)

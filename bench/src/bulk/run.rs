@@ -8,9 +8,9 @@ use kotoba_proto::v1::{FindEdges, FindNodes};
 use tokio::time::{Duration, Instant, sleep};
 
 use super::files::{A_TENTH, Graph, HUB, NODES, RELATIONSHIPS};
+use super::timeline::Timeline;
 use super::{OURS, Tables};
 use crate::changes::quantile_ms;
-use crate::load::Timeline;
 use crate::members::Members;
 use crate::operation::{SHARED, VALUE_BYTES};
 use crate::peer::MEMBERS;

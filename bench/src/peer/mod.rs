@@ -2,7 +2,6 @@
 
 mod etcd;
 pub mod kotoba;
-pub mod postgres;
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -3,11 +3,12 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail};
+use kotoba_graph::cell::Cell;
 use kotoba_graph::value::Value;
 use tokio::time::{MissedTickBehavior, interval};
 
+use crate::bolt::Bolt;
 use crate::cell::median;
-use crate::cypher::clients::Bolt;
 
 const WRITE_EVERY: Duration = Duration::from_millis(10);
 /// Neo4j reaches its speed only after its code has been compiled.
@@ -64,7 +65,7 @@ impl Database {
         for question in questions {
             let mut found = Vec::new();
             for row in self.bolt.rows(search, "p", question.clone()).await? {
-                let [Value::Integer(id), Value::Float(score)] = row[..] else {
+                let [Cell::Value(Value::Integer(id)), Cell::Value(Value::Float(score))] = row[..] else {
                     bail!("a search has returned {row:?}");
                 };
                 found.push((id, score));

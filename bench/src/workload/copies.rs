@@ -6,7 +6,7 @@ use tempfile::TempDir;
 use super::members::{LEAST_SCALE, RELATIVE, SMALLER, WARM_UP};
 use super::mix::{self, Load, Mix};
 use super::{GENERATOR, loaded_members, python, writes};
-use crate::cypher::clients::Bolt;
+use crate::bolt::Bolt;
 use crate::members::Members;
 use crate::report::Report;
 use crate::settings::Settings;

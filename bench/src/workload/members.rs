@@ -9,7 +9,7 @@ use tempfile::TempDir;
 use super::mix::{self, Load, Mix};
 use super::timings::Timings;
 use super::{GENERATOR, READS, ldbc_folder, loaded_members, python, writes};
-use crate::cypher::clients::Bolt;
+use crate::bolt::Bolt;
 use crate::goals::Bound::{AtLeast, AtMost};
 use crate::members::Members;
 use crate::plot::Plot;

@@ -8,7 +8,7 @@ use kotoba_drive::Work;
 use rand::Rng;
 use tokio::sync::Mutex;
 
-use crate::cypher::clients::Bolt;
+use crate::bolt::Bolt;
 use crate::measure::{Drive, sample};
 use crate::process::Process;
 use crate::settings::Settings;

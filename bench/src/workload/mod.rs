@@ -3,7 +3,6 @@
 pub mod beyond_memory;
 pub mod copies;
 pub mod first_load;
-pub mod large;
 mod loaders;
 pub mod members;
 mod mix;

@@ -7,7 +7,7 @@ use anyhow::Result;
 use tempfile::TempDir;
 
 use super::mix::{self, Load, Mix};
-use crate::cypher::clients::Bolt;
+use crate::bolt::Bolt;
 use crate::goals::Bound::AtLeast;
 use crate::members::{DEFAULT_PARTITIONS, Members};
 use crate::neo4j::{self, NEO4J_IP};

@@ -103,7 +103,7 @@ const ARROWS: [(&str, &[&str]); 32] = [
     ),
     ("operator", &["proto", "tls"]),
     ("kubectl", &["operator", "proto"]),
-    ("bench", &["bolt", "drive", "graph", "proto"]),
+    ("bench", &["bolt", "drive", "graph", "proto", "terminal"]),
     ("kind-test", &["proto", "testing"]),
 ];
 

@@ -2,8 +2,6 @@
 
 use std::time::Duration;
 
-pub const TENTHS: usize = 10;
-
 #[derive(Debug, Default)]
 pub struct Timeline {
     /// Seconds since the beginning, and a measure of what was done by then, each time that it had grown.
@@ -27,22 +25,6 @@ impl Timeline {
         self.ended.as_secs_f64()
     }
 
-    /// What each tenth of all that was done took, in seconds; none where too little was seen of it.
-    pub fn tenths(&self) -> Option<[f64; TENTHS]> {
-        if self.points.len() < 2 * TENTHS {
-            return None;
-        }
-        let (_, all) = *self.points.last()?;
-        let mut before = 0.0;
-        let mut took = [0.0; TENTHS];
-        for (index, seconds) in took.iter_mut().enumerate() {
-            let at = self.reached(all as f64 * (index + 1) as f64 / TENTHS as f64)?;
-            *seconds = at - before;
-            before = at;
-        }
-        Some(took)
-    }
-
     /// When so much was done, evenly between two points.
     pub fn reached(&self, done: f64) -> Option<f64> {
         let index = self.points.iter().position(|(_, there)| *there as f64 >= done)?;
@@ -57,9 +39,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_tenth_takes_from_the_end_of_the_one_before() {
+    fn a_time_between_two_points_is_interpolated() {
         let mut timeline = Timeline::default();
-        // Twice as slow behind the middle.
+        // The second half is twice as slow.
         for second in 1..=10 {
             timeline.note(Duration::from_secs(second), second * 100);
         }
@@ -67,16 +49,18 @@ mod tests {
             timeline.note(Duration::from_secs(second), 1_000 + (second - 10) * 50);
         }
         timeline.end(Duration::from_secs(31));
-        let [first, .., last] = timeline.tenths().unwrap();
-        assert_eq!((first, last, timeline.seconds()), (2.0, 4.0, 31.0));
+        assert_eq!(timeline.reached(250.0), Some(2.5));
+        assert_eq!(timeline.reached(1_025.0), Some(10.5));
+        assert_eq!(timeline.reached(2_001.0), None);
+        assert_eq!(timeline.seconds(), 31.0);
     }
 
     #[test]
-    fn what_does_not_grow_is_no_point_and_few_points_say_nothing() {
+    fn a_count_that_has_not_grown_adds_no_point() {
         let mut timeline = Timeline::default();
         for second in 0..100 {
             timeline.note(Duration::from_secs(second), second / 10);
         }
-        assert_eq!((timeline.points.len(), timeline.tenths()), (10, None));
+        assert_eq!(timeline.points.len(), 10);
     }
 }

@@ -1,0 +1,58 @@
+//! Runs single statements over the Bolt connection of the command line, on a member or on Neo4j.
+
+use anyhow::{Result, bail};
+use kotoba_bolt::Reply;
+use kotoba_graph::cell::Cell;
+use kotoba_graph::value::Value;
+use kotoba_proto::Credentials;
+use kotoba_terminal::bolt::{Connection, PULL, RUN, map};
+
+pub struct Bolt {
+    connection: Connection,
+    /// The last field of each `RUN`, which holds the consistency level if one was chosen.
+    options: Value,
+}
+
+impl Bolt {
+    pub async fn connect(address: &str) -> Result<Self> {
+        Bolt::connect_at_level(address, None).await
+    }
+
+    /// Connects with a consistency level for all statements. Only KotobaDB has such levels.
+    pub async fn connect_at_level(address: &str, level: Option<&str>) -> Result<Self> {
+        let connection = Connection::open(address, &Credentials::default(), "kotoba-bench").await?;
+        let options = match level {
+            Some(level) => map([("tx_metadata", map([("kotoba.consistency", level.into())]))]),
+            None => map([]),
+        };
+        Ok(Bolt { connection, options })
+    }
+
+    /// Runs a statement with one parameter, and returns the last row that is a single integer.
+    pub async fn statement(&mut self, text: &str, name: &str, parameter: Value) -> Result<Option<i64>> {
+        let rows = self.rows(text, name, parameter).await?;
+        Ok(rows.iter().rev().find_map(|row| match row[..] {
+            [Cell::Value(Value::Integer(integer))] => Some(integer),
+            _ => None,
+        }))
+    }
+
+    /// Runs a statement with one parameter, and returns its rows. After a failure, the connection takes no further statement.
+    pub async fn rows(&mut self, text: &str, name: &str, parameter: Value) -> Result<Vec<Vec<Cell>>> {
+        let run = [text.into(), map([(name, parameter)]), self.options.clone()];
+        // Like a driver, the client sends both requests before it waits, so that a statement takes one round trip.
+        self.connection.send(RUN, &run).await?;
+        self.connection.send(PULL, &[map([("n", Value::Integer(-1))])]).await?;
+        let mut rows = Vec::new();
+        let mut unanswered = 2;
+        while unanswered > 0 {
+            match self.connection.receive().await? {
+                Reply::Success(_) => unanswered -= 1,
+                Reply::Record(cells) => rows.push(cells),
+                Reply::Failure { code, message } => bail!("{code}: {message}"),
+                Reply::Ignored => bail!("the server has ignored a statement after an earlier failure"),
+            }
+        }
+        Ok(rows)
+    }
+}

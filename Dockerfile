@@ -5,6 +5,7 @@
 #
 # `--build-arg KOTOBA_PROFILE=quick` builds a slower database in a fraction of the time.
 # kind-test/cluster/build-image.sh needs no base image, because it replaces the stage `build` with a folder of programs.
+# The tests use dynamically linked programs, so kind-test appends a stage with their libraries to a copy of this file.
 
 FROM rust:1.95-bookworm AS build
 ARG KOTOBA_PROFILE=release

@@ -26,7 +26,7 @@ pub struct Args {
 
 #[derive(Subcommand, Debug)]
 pub enum Command {
-    /// Runs all steps in order; exits 77 where no Kubernetes can be had
+    /// Runs all steps except the oldest upgrades; exits 77 where no Kubernetes can be had
     Run(RunArgs),
     /// Lists the steps
     Steps,
@@ -47,7 +47,10 @@ pub struct RunArgs {
     /// Run only the steps that `make e2e` runs
     #[arg(long, conflicts_with = "only")]
     pub short: bool,
-    /// Stop after this step
+    /// Run only the upgrades from the two oldest releases, and the steps that they need
+    #[arg(long, conflicts_with_all = ["only", "short"])]
+    pub oldest_upgrades: bool,
+    /// Omit the steps that `kind-test steps` lists after this one
     #[arg(long, value_name = "STEP", env = "KOTOBA_TEST_UNTIL", conflicts_with = "only")]
     pub until: Option<String>,
 }

@@ -37,6 +37,7 @@ impl<'a> Helm<'a> {
             format!("image.tag={}", images.operator.tag),
             format!("clusterImage={}", images.node.name()),
             format!("watchNamespaces={{{}}}", self.installation.watched.join(",")),
+            format!("crds.enabled={}", self.installation.installs_crds),
         ];
         self.program()
             .await?

@@ -32,7 +32,7 @@ impl Kubectl {
         let program = trial.settings.binaries().join("kubectl-kotoba");
         ensure!(
             program.is_file(),
-            "{} is missing: run scripts/build-release.sh bin",
+            "{} is missing: run scripts/build.sh kubectl-kotoba",
             program.display()
         );
         Ok(Kubectl::of(trial, program))

@@ -18,6 +18,7 @@ mod runner;
 mod s3;
 mod sample;
 mod say;
+mod schedule;
 mod settings;
 mod spread;
 mod steps;

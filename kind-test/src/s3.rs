@@ -10,6 +10,7 @@ use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
+use tokio::sync::Mutex;
 
 use crate::kubernetes::reach::{answers, free_port};
 use crate::process::Program;
@@ -20,6 +21,9 @@ pub const KEY: &str = "key";
 pub const SECRET: &str = "secret-of-the-test";
 const INSTALL_LIMIT: Duration = Duration::from_secs(900);
 const START_LIMIT: Duration = Duration::from_secs(60);
+
+/// The first step that needs SeaweedFS installs it, and the others wait.
+static INSTALLATION: Mutex<()> = Mutex::const_new(());
 
 /// Has the bucket `backups`, and ends when it is dropped.
 pub struct S3 {
@@ -65,7 +69,9 @@ impl Gateway {
 /// None where SeaweedFS cannot be had, or the pods cannot reach this machine.
 pub async fn start(trial: &Trial) -> Result<Option<S3>> {
     let script = Program::new(trial.settings.repository.join("scripts/seaweedfs.sh"));
+    let installing = INSTALLATION.lock().await;
     let found = script.output(INSTALL_LIMIT).await?;
+    drop(installing);
     if !found.status.success() {
         kotoba_testing::missing("SeaweedFS could not be installed, so the backups go to a volume");
         return Ok(None);
@@ -76,7 +82,7 @@ pub async fn start(trial: &Trial) -> Result<Option<S3>> {
         );
         return Ok(None);
     };
-    let folder = trial.settings.scratch.join("s3");
+    let folder = trial.scratch("s3")?;
     let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(&folder)?;
     let program = String::from_utf8(found.stdout)?;

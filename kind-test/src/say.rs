@@ -5,6 +5,10 @@ use std::time::{Duration, Instant};
 
 static BEGAN: OnceLock<Instant> = OnceLock::new();
 
+tokio::task_local! {
+    static STEP: &'static str;
+}
+
 /// Starts the clock of the lines; later calls change nothing.
 pub fn begin() {
     BEGAN.get_or_init(Instant::now);
@@ -15,14 +19,29 @@ pub fn elapsed() -> Duration {
     BEGAN.get_or_init(Instant::now).elapsed()
 }
 
-/// One line of progress.
-pub fn say(line: impl AsRef<str>) {
-    println!("[{:7.1}s]   {}", elapsed().as_secs_f64(), line.as_ref());
+/// Makes the lines that this work prints name the step.
+pub async fn in_step<T>(step: &'static str, work: impl Future<Output = T>) -> T {
+    STEP.scope(step, work).await
 }
 
-/// One line that begins or ends a step.
-pub fn headline(line: impl AsRef<str>) {
-    println!("[{:7.1}s] {}", elapsed().as_secs_f64(), line.as_ref());
+/// Prints progress. Within a step, every line begins with the name of the step.
+pub fn say(text: impl AsRef<str>) {
+    print("  ", text.as_ref());
+}
+
+/// Prints the beginning or the end of a step.
+pub fn headline(text: impl AsRef<str>) {
+    print("", text.as_ref());
+}
+
+fn print(indentation: &str, text: &str) {
+    let seconds = elapsed().as_secs_f64();
+    let step = STEP.try_with(|step| format!("{step:22} | ")).unwrap_or_default();
+    let lines = text
+        .lines()
+        .map(|line| format!("[{seconds:7.1}s] {step}{indentation}{line}\n"));
+    // A single call keeps the lines of other steps out of this text.
+    print!("{}", String::from_iter(lines));
 }
 
 /// `83.4 s`, `12 ms`.

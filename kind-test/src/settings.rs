@@ -23,6 +23,8 @@ pub struct Installation {
     pub neighbour: Option<&'static str>,
     /// Where the operator works; two operators may not have a namespace in common.
     pub watched: &'static [&'static str],
+    /// Only one release can own the CRDs.
+    pub installs_crds: bool,
 }
 
 /// What the tests install; its names differ from the sample's, so that both fit into one Kubernetes.
@@ -33,6 +35,7 @@ pub const TESTED: Installation = Installation {
     cluster: "graph",
     neighbour: Some("kotoba-test-neighbour"),
     watched: &["kotoba-test", "kotoba-test-neighbour"],
+    installs_crds: true,
 };
 
 /// What `make up` installs.
@@ -43,6 +46,7 @@ pub const SAMPLE: Installation = Installation {
     cluster: "sample",
     neighbour: None,
     watched: &["kotoba-sample", "default"],
+    installs_crds: true,
 };
 
 #[derive(Clone, Debug)]
@@ -62,6 +66,22 @@ pub struct Settings {
 }
 
 impl Installation {
+    /// Returns a further installation beside [`TESTED`]. Its names are leaked, because a run has only a few installations.
+    pub fn numbered(number: usize) -> Self {
+        let name = |suffix: &str| &*format!("{}-{number}{suffix}", TESTED.release).leak();
+        let namespace = name("");
+        let neighbour = name("-neighbour");
+        Installation {
+            release: namespace,
+            operator_namespace: name("-system"),
+            namespace,
+            cluster: TESTED.cluster,
+            neighbour: Some(neighbour),
+            watched: vec![namespace, neighbour].leak(),
+            installs_crds: false,
+        }
+    }
+
     /// All namespaces that were made for it.
     pub fn namespaces(&self) -> impl Iterator<Item = &'static str> + use<> {
         [self.operator_namespace, self.namespace]
@@ -92,7 +112,7 @@ impl Settings {
         self.repository.join("kind-test/cluster").join(name)
     }
 
-    /// Folder with the static release binaries.
+    /// Returns the folder into which `scripts/build.sh` copies the programs.
     pub fn binaries(&self) -> PathBuf {
         self.repository.join("bin")
     }

@@ -4,12 +4,16 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Result, bail};
+use tokio::sync::Mutex;
 
 use crate::process::Program;
 use crate::settings::Settings;
 
 /// Asking a script where a program is.
 const LIMIT: Duration = Duration::from_secs(60);
+
+/// A step holds this lock while it runs the Python driver, because the first run installs the driver into a shared folder.
+pub static DRIVER: Mutex<()> = Mutex::const_new(());
 
 /// The path of a program by its name.
 pub async fn find(settings: &Settings, name: &str) -> Result<PathBuf> {

@@ -76,6 +76,11 @@ impl Trial {
             cluster,
             ..self.installation
         };
+        Ok(self.of(installation))
+    }
+
+    /// Returns a trial of another installation on the same Kubernetes.
+    pub fn of(&self, installation: Installation) -> Trial {
         let mut trial = Trial::new(
             self.settings.clone(),
             installation,
@@ -83,7 +88,14 @@ impl Trial {
             self.kube.clone(),
         );
         trial.images = self.images.clone();
-        Ok(trial)
+        trial
+    }
+
+    /// Returns a path for a temporary file or folder, which no step that runs at the same time uses.
+    pub fn scratch(&self, name: &str) -> Result<std::path::PathBuf> {
+        let folder = self.settings.scratch.join(self.installation.release);
+        std::fs::create_dir_all(&folder).with_context(|| format!("making {}", folder.display()))?;
+        Ok(folder.join(name))
     }
 
     pub fn resource(&self) -> Resource {

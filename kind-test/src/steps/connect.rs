@@ -133,6 +133,7 @@ async fn by_node_ports(trial: &Trial) -> Result<()> {
         .run(LIMIT)
         .await?;
     ensure!(printed.trim_end() == ANSWER, "at {grpc} it printed {printed:?}");
+    let _turn = crate::tools::DRIVER.lock().await;
     let driver = Program::new(trial.settings.repository.join("node/tests/drivers/run.sh")).env("PROGRAM", "count.py");
     let address = bolt.strip_prefix("neo4j://").context("no routing URI")?;
     let output = driver.args(["python==6.*", address]).output(DRIVER_LIMIT).await?;

@@ -46,6 +46,7 @@ async fn ask_by_driver(trial: &Trial, nodes: usize) -> Result<()> {
         reach::open(settings, kubeconfig, namespace, &service).await?,
         reach::open_forward(settings, kubeconfig, namespace, &service).await?,
     ] {
+        let _turn = crate::tools::DRIVER.lock().await;
         let program = Program::new(settings.repository.join("node/tests/drivers/run.sh")).env("PROGRAM", "count.py");
         let output = program
             .args(["python==6.*", &reach.address])

@@ -35,10 +35,7 @@ pub async fn install(trial: &mut Trial) -> Result<()> {
         "a new resource is {unseen}"
     );
 
-    let (helm, umbrella) = (
-        tools::find(&trial.settings, "helm").await?,
-        trial.settings.scratch.join("shop"),
-    );
+    let (helm, umbrella) = (tools::find(&trial.settings, "helm").await?, trial.scratch("shop")?);
     write_umbrella(trial, &umbrella)?;
     Program::new(&helm)
         .args(["package", "--version", VERSION, "--destination"])

@@ -1,4 +1,6 @@
-//! The steps of a run, in order. Each stands on what the ones before have left.
+//! The steps of a run, in the order in which they start.
+//!
+//! A step on the main cluster depends on what the earlier ones have left. A step with its own cluster depends only on the CRDs.
 
 mod absence;
 mod backup;
@@ -8,7 +10,7 @@ mod create;
 mod cypher;
 mod dependency;
 mod faults;
-mod install;
+pub mod install;
 mod life;
 mod load;
 mod neighbour;
@@ -32,6 +34,7 @@ use std::time::Duration;
 use anyhow::{Context, Result};
 use futures::future::BoxFuture;
 
+use crate::args::RunArgs;
 use crate::trial::Trial;
 
 /// One named part of the run.
@@ -41,8 +44,35 @@ pub struct Step {
     pub about: &'static str,
     pub limit: Duration,
     pub run: for<'a> fn(&'a mut Trial) -> BoxFuture<'a, Result<()>>,
-    /// Runs also where only a later step is asked for, which needs what it finds out.
-    always: bool,
+    pub phase: Phase,
+    /// The step uses neither the main cluster nor its operator, so no other step depends on it.
+    pub has_own_operator: bool,
+}
+
+/// When a step runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Phase {
+    /// The step runs before all others, which need it.
+    Preparation,
+    /// The step runs beside others.
+    Together,
+    /// The step mostly idles, so it starts at once and does not count among those that run together.
+    Background,
+    /// The step runs after those of the other phases, while nothing else runs.
+    Alone,
+}
+
+impl Step {
+    const fn during(self, phase: Phase) -> Step {
+        Step { phase, ..self }
+    }
+
+    const fn with_own_operator(self) -> Step {
+        Step {
+            has_own_operator: true,
+            ..self
+        }
+    }
 }
 
 macro_rules! step {
@@ -52,7 +82,8 @@ macro_rules! step {
             about: $about,
             limit: Duration::from_secs($minutes * 60),
             run: |trial| Box::pin($run(trial)),
-            always: false,
+            phase: Phase::Together,
+            has_own_operator: false,
         }
     };
 }
@@ -65,26 +96,22 @@ macro_rules! life_step {
             about: $about,
             limit: Duration::from_mins(20),
             run: |trial| Box::pin(life::with_own_cluster(trial, $name, $run)),
-            always: false,
+            phase: Phase::Together,
+            has_own_operator: true,
         }
     };
 }
 
 pub const ALL: &[Step] = &[
-    Step {
-        always: true,
-        ..step!("kubernetes", "three nodes Ready in three zones", 5, install::nodes)
-    },
-    Step {
-        always: true,
-        ..step!("images", "the images under test are on all nodes", 10, install::images)
-    },
+    step!("kubernetes", "three nodes Ready in three zones", 5, install::nodes).during(Phase::Preparation),
+    step!("images", "the images under test are on all nodes", 10, install::images).during(Phase::Preparation),
     step!(
         "install",
         "the operator by helm, under restricted Pod Security",
         5,
         install::operator
-    ),
+    ).during(Phase::Preparation),
+    // These steps work on the main cluster, one after the other.
     step!(
         "helm-test",
         "helm test says that the installation works",
@@ -239,12 +266,6 @@ pub const ALL: &[Step] = &[
         12,
         suspension::suspend
     ),
-    step!(
-        "node-lost",
-        "a Kubernetes node is lost under a writer, the operator killed meanwhile, and comes back",
-        15,
-        node_loss::node_lost
-    ),
     step!("grow", "larger disks, around the pods", 10, volumes::grow),
     step!(
         "config-in-the-middle",
@@ -252,58 +273,84 @@ pub const ALL: &[Step] = &[
         25,
         reverse::config_in_the_middle
     ),
+    // These steps have their own clusters. The longest ones come first, so that all workers finish at about the same time.
+    step!(
+        "long-waits",
+        "missing ConfigMaps block a founding and a restart for ten minutes",
+        20,
+        life::long_waits::side_by_side
+    ).with_own_operator().during(Phase::Background),
     step!(
         "upgrade",
         "the first release is rolled to this one, back, and on under a writer; the upgrade is finished, access switched on, the CA replaced",
         40,
         upgrade::from_first_release
-    ),
+    ).with_own_operator(),
     step!(
         "upgrade-level-1",
         "the second release is rolled to this one, back, and forward again under a writer; the upgrade is finished",
         30,
         upgrade::from_second_release
-    ),
+    ).with_own_operator(),
     step!(
         "upgrade-level-2",
         "the third release is rolled to this one, back, and forward again under a writer; the upgrade is finished",
         30,
         upgrade::from_third_release
-    ),
+    ).with_own_operator(),
     step!(
-        "placed",
-        "a second cluster: too large at first, placed by podTemplate, spared an overlay that is refused",
-        15,
-        placed::placed
+        "upgrade-level-3",
+        "the fourth release creates databases, roles and vectors, which survive a roll to this one, back, and forward again",
+        30,
+        upgrade::from_fourth_release
+    ).with_own_operator(),
+    life_step!(
+        "blocked-rotation",
+        "a pod that is down blocks a new CA, is named, and returns",
+        life::logins::blocked_rotation
     ),
-    step!(
-        "dependency",
-        "the packaged chart inside another, installed by the admin of one namespace",
-        10,
-        dependency::install
+    life_step!(
+        "secure",
+        "access is switched on and the CA is replaced under a writer",
+        secure::new_cluster
+    ),
+    life_step!(
+        "disasters",
+        "a follower is promoted under a writer, and a cluster is recovered to the moment before a mistake",
+        life::disasters::follow_and_recover
+    ),
+    life_step!(
+        "daily-work",
+        "the plugin's commands, a rotated key, a suspension, and the recovery of a closed cluster",
+        life::daily_work::with_an_archive
+    ),
+    life_step!(
+        "tenants",
+        "two applications get their databases and logins, and a dropped database is restored under a writer",
+        life::tenants::two_databases
     ),
     step!(
         "namespace-deleted",
         "a second cluster: refused by a quota, made again on its disk, gone with it and with its namespace",
         20,
         neighbour::namespace_deleted
-    ),
-    step!(
-        "delete-cluster",
-        "without a quorum the resource goes with its pods, the disks stay",
-        5,
-        removal::cluster
-    ),
+    ).with_own_operator(),
     step!(
         "older-operator",
+        "this operator takes over from that of the fourth release, and restarts no pod",
+        15,
+        life::older_operator::of_fourth_release
+    ).with_own_operator(),
+    step!(
+        "older-operator-level-2",
         "this operator takes over from that of the third release, and restarts no pod",
         15,
-        life::older_operator::is_upgraded
-    ),
+        life::older_operator::of_third_release
+    ).with_own_operator(),
     life_step!(
-        "drains",
-        "all nodes are drained in turn under a writer, with the operator and without it",
-        life::maintenance::drains
+        "upgrade-stopped",
+        "a cluster of the second release is suspended, and resumes with this one",
+        upgrade::with_all_members_stopped
     ),
     life_step!(
         "both-ways",
@@ -314,16 +361,6 @@ pub const ALL: &[Step] = &[
         "other-class",
         "a refused size and a mistyped class are corrected, and all members move to another class",
         life::maintenance::other_class
-    ),
-    life_step!(
-        "shared-node",
-        "two members on one node are reported, and one is moved as advised",
-        life::maintenance::shared_node
-    ),
-    life_step!(
-        "daily-work",
-        "the plugin's commands, a rotated key, a suspension, and the recovery of a closed cluster",
-        life::daily_work::with_an_archive
     ),
     life_step!(
         "one-to-three",
@@ -369,12 +406,6 @@ pub const ALL: &[Step] = &[
         "name-taken",
         "another Service has the name of the cluster, and is deleted",
         life::founding::name_taken
-    ),
-    step!(
-        "long-waits",
-        "missing ConfigMaps block a founding and a restart for ten minutes",
-        20,
-        life::long_waits::side_by_side
     ),
     life_step!(
         "older-access",
@@ -427,16 +458,6 @@ pub const ALL: &[Step] = &[
         life::logins::replaced_password
     ),
     life_step!(
-        "blocked-rotation",
-        "a pod that is down blocks a new CA, is named, and returns",
-        life::logins::blocked_rotation
-    ),
-    life_step!(
-        "tenants",
-        "two applications get their databases and logins, and a dropped database is restored under a writer",
-        life::tenants::two_databases
-    ),
-    life_step!(
         "oidc",
         "a job fetches the keys of an issuer, whose tokens then log in",
         life::tenants::open_id_connect
@@ -472,25 +493,55 @@ pub const ALL: &[Step] = &[
         life::migration::from_bolt_server
     ),
     life_step!(
-        "regions",
-        "the home region is lost and returns, and a read replica is added, read and removed",
-        life::regions::loss_and_read_replica
-    ),
-    life_step!(
         "wrong-region",
         "a misspelt region and a pair of regions are refused with the reason",
         life::regions::wrong_region
     ),
+    step!(
+        "dependency",
+        "the packaged chart inside another, installed by the admin of one namespace",
+        10,
+        dependency::install
+    ).with_own_operator(),
+    // These steps stop, cordon, drain or taint nodes, which all clusters share. `uninstall` has to follow `delete-cluster`.
+    step!(
+        "node-lost",
+        "a Kubernetes node is lost under a writer, the operator killed meanwhile, and comes back",
+        15,
+        node_loss::node_lost
+    ).during(Phase::Alone),
+    step!(
+        "delete-cluster",
+        "without a quorum the resource goes with its pods, the disks stay",
+        5,
+        removal::cluster
+    ).during(Phase::Alone),
+    step!("uninstall", "the operator goes, the CRD stays", 4, removal::operator).during(Phase::Alone),
+    step!(
+        "placed",
+        "a second cluster: too large at first, placed by podTemplate, spared an overlay that is refused",
+        15,
+        placed::placed
+    ).with_own_operator().during(Phase::Alone),
     life_step!(
-        "disasters",
-        "a follower is promoted under a writer, and a cluster is recovered to the moment before a mistake",
-        life::disasters::follow_and_recover
-    ),
-    step!("uninstall", "the operator goes, the CRD stays", 4, removal::operator),
+        "drains",
+        "all nodes are drained in turn under a writer, with the operator and without it",
+        life::maintenance::drains
+    ).during(Phase::Alone),
+    life_step!(
+        "shared-node",
+        "two members on one node are reported, and one is moved as advised",
+        life::maintenance::shared_node
+    ).during(Phase::Alone),
+    life_step!(
+        "regions",
+        "the home region is lost and returns, and a read replica is added, read and removed",
+        life::regions::loss_and_read_replica
+    ).during(Phase::Alone),
 ];
 
-/// The steps of a short run, as in `make e2e`. `make soak` runs all steps.
-pub const SHORT: &[&str] = &[
+/// The steps of a short run, as in `make e2e`.
+const SHORT: &[&str] = &[
     "kubernetes",
     "images",
     "install",
@@ -506,23 +557,32 @@ pub const SHORT: &[&str] = &[
     "uninstall",
 ];
 
-/// All steps, or these with what any step needs.
-pub fn chosen(only: &[String]) -> Result<Vec<&'static Step>> {
-    if only.is_empty() {
-        return Ok(ALL.iter().collect());
-    }
-    for name in only {
+/// The upgrades from the two oldest releases, which run only on request.
+const OLDEST_UPGRADES: &[&str] = &["upgrade", "upgrade-level-1"];
+
+/// These steps also run with `--only`, because later steps need what they find out.
+const ALWAYS: &[&str] = &["kubernetes", "images"];
+
+/// Returns the steps that the options select, in order.
+pub fn chosen(options: &RunArgs) -> Result<Vec<&'static Step>> {
+    for name in options.only.iter().chain(&options.until) {
         named(name)?;
     }
-    let is_chosen = |step: &&Step| step.always || only.iter().any(|name| name == step.name);
-    Ok(ALL.iter().filter(is_chosen).collect())
+    let last = ALL.iter().position(|step| options.until.as_deref() == Some(step.name));
+    let candidates = last.map_or(ALL, |last| &ALL[..=last]);
+    Ok(candidates.iter().filter(|step| is_chosen(step, options)).collect())
 }
 
-/// All steps up to one, with it.
-pub fn until(last: &str) -> Result<Vec<&'static Step>> {
-    named(last)?;
-    let end = ALL.iter().position(|step| step.name == last).map_or(0, |at| at + 1);
-    Ok(ALL[..end].iter().collect())
+fn is_chosen(step: &Step, options: &RunArgs) -> bool {
+    if !options.only.is_empty() {
+        ALWAYS.contains(&step.name) || options.only.iter().any(|name| name == step.name)
+    } else if options.short {
+        SHORT.contains(&step.name)
+    } else if options.oldest_upgrades {
+        step.phase == Phase::Preparation || OLDEST_UPGRADES.contains(&step.name)
+    } else {
+        !OLDEST_UPGRADES.contains(&step.name)
+    }
 }
 
 /// One step by its name.
@@ -534,28 +594,38 @@ pub fn named(name: &str) -> Result<&'static Step> {
 
 #[cfg(test)]
 mod tests {
+    use clap::Parser;
+
     use super::*;
+
+    fn names(options: &str) -> Result<Vec<&'static str>> {
+        let options = RunArgs::try_parse_from(format!("run {options}").split_whitespace())?;
+        Ok(chosen(&options)?.iter().map(|step| step.name).collect())
+    }
 
     #[test]
     fn the_steps_until_one_end_with_it() {
-        let names: Vec<&str> = until("create").unwrap().iter().map(|step| step.name).collect();
-        assert_eq!(names, ["kubernetes", "images", "install", "helm-test", "create"]);
-        assert!(until("nothing").is_err());
+        let expected = ["kubernetes", "images", "install", "helm-test", "create"];
+        assert_eq!(names("--until create").unwrap(), expected);
+        assert!(names("--until nothing").is_err());
     }
 
     #[test]
     fn every_step_of_a_short_run_exists() {
-        for name in SHORT {
-            named(name).unwrap();
-        }
+        assert_eq!(names("--short").unwrap(), SHORT);
     }
 
     #[test]
     fn steps_alone_come_in_order_after_what_they_need() {
-        let only = ["load".to_owned(), "create".to_owned()];
-        let names: Vec<&str> = chosen(&only).unwrap().iter().map(|step| step.name).collect();
-        assert_eq!(names, ["kubernetes", "images", "create", "load"]);
-        assert!(chosen(&["dance".to_owned()]).is_err());
-        assert_eq!(chosen(&[]).unwrap().len(), ALL.len());
+        let expected = ["kubernetes", "images", "create", "load"];
+        assert_eq!(names("--only load,create").unwrap(), expected);
+        assert!(names("--only dance").is_err());
+    }
+
+    #[test]
+    fn the_oldest_upgrades_run_only_on_request() {
+        let expected = ["kubernetes", "images", "install", "upgrade", "upgrade-level-1"];
+        assert_eq!(names("--oldest-upgrades").unwrap(), expected);
+        assert_eq!(names("").unwrap().len(), ALL.len() - OLDEST_UPGRADES.len());
     }
 }

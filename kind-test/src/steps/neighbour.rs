@@ -12,7 +12,7 @@ use kube::api::{Api, DeleteParams, LogParams, Patch, PatchParams, PostParams};
 use kube::{Resource as _, ResourceExt};
 use serde_json::{Value, json};
 
-use super::operator;
+use super::{life, operator};
 use crate::database::member::Member;
 use crate::database::{Database, nodes_by_id};
 use crate::kubernetes::namespaces;
@@ -38,7 +38,11 @@ const MOST_WARNINGS: usize = 10;
 pub async fn namespace_deleted(trial: &mut Trial) -> Result<()> {
     let namespace = trial.installation.neighbour.context("no other namespace is watched")?;
     let resource = Resource::new(&trial.kube, namespace, NAME);
-    let first = refused_by_a_quota(trial, &resource, namespace).await?;
+    // The cluster in the first namespace shows that the operator continues to work while the second namespace is gone.
+    let (_, first) = tokio::try_join!(
+        life::create(trial, json!({})),
+        refused_by_a_quota(trial, &resource, namespace)
+    )?;
     made_again_on_its_disk(trial, &resource, namespace, &first).await?;
     gone_with_its_disk(trial, &resource, namespace).await?;
     create(&resource, namespace).await?;
@@ -52,7 +56,8 @@ pub async fn namespace_deleted(trial: &mut Trial) -> Result<()> {
     ensure!(first != third, "another cluster has the id {first} of the first one");
     namespaces::remove(&trial.kube, namespace).await?;
     namespaces::make_restricted(&trial.kube, namespace).await?;
-    trial.helm().install(trial.images()?).await
+    trial.helm().install(trial.images()?).await?;
+    life::delete_with_disks(trial).await
 }
 
 fn manifest(namespace: &str) -> Value {

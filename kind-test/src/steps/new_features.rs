@@ -1,4 +1,4 @@
-//! Uses the features of format level 3 on a cluster that an earlier release has founded.
+//! Uses the features of format level 3, on a cluster that reaches that level by an upgrade or was founded with it.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -16,8 +16,10 @@ use crate::wait::{until, when_none};
 
 const COMMAND_LIMIT: Duration = Duration::from_secs(90);
 const CHANGE_LIMIT: Duration = Duration::from_secs(420);
+/// A cluster that was founded with level 3 or higher reports this version.
+pub const NEO4J_VERSION: &str = "2026.08.0";
 
-/// These statements store something that earlier releases cannot read.
+/// These statements store something that releases before level 3 cannot read.
 const CHANGES: [&str; 4] = [
     "CREATE DATABASE depot",
     "CREATE ROLE clerk",
@@ -61,10 +63,17 @@ pub async fn are_refused(trial: &mut Trial) -> Result<()> {
     Ok(())
 }
 
-pub async fn work(trial: &mut Trial) -> Result<()> {
+/// Stores a database, a role, indexes and a vector.
+pub async fn store(trial: &mut Trial) -> Result<()> {
     for statement in CHANGES.into_iter().chain(PREPARATIONS) {
         trial.kotoba(&["query", statement]).await?.run(COMMAND_LIMIT).await?;
     }
+    Ok(())
+}
+
+/// Uses the features on a cluster that was founded below level 3, and whose upgrade is finished.
+pub async fn work(trial: &mut Trial) -> Result<()> {
+    store(trial).await?;
     check_facts(trial, "5.26.0").await?;
     wait_for_converted_files(trial).await?;
     change_settings(trial).await?;
@@ -72,12 +81,13 @@ pub async fn work(trial: &mut Trial) -> Result<()> {
     // Each of five members lacks some partitions, and reads them through its cache.
     trial.resource().edit(&json!({"spec": {"replicas": 5}})).await?;
     trial.wait_until_whole(5, CHANGE_LIMIT).await?;
-    check_facts(trial, "2026.08.0").await?;
-    say("the features of the new format level work");
+    check_facts(trial, NEO4J_VERSION).await?;
+    say("the features of format level 3 work");
     Ok(())
 }
 
-async fn check_facts(trial: &mut Trial, neo4j_version: &str) -> Result<()> {
+/// Checks what [`store`] has stored, and the reported version of Neo4j.
+pub async fn check_facts(trial: &mut Trial, neo4j_version: &str) -> Result<()> {
     let version =
         format!("CALL dbms.components() YIELD versions RETURN versions = ['{neo4j_version}'] AS holds LIMIT 1");
     for statement in FACTS.into_iter().chain([version.as_str()]) {
@@ -100,7 +110,7 @@ async fn wait_for_converted_files(trial: &Trial) -> Result<()> {
 
 /// Chooses the behaviour that a new cluster has by default.
 async fn change_settings(trial: &mut Trial) -> Result<()> {
-    let config = json!({"leaders": "Gathered", "neo4jVersion": "2026.08.0"});
+    let config = json!({"leaders": "Gathered", "neo4jVersion": NEO4J_VERSION});
     trial.resource().edit(&json!({"spec": {"config": config}})).await?;
     trial.wait_until_whole(MEMBERS, CHANGE_LIMIT).await?;
     let database = trial.database().await?;

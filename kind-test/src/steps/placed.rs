@@ -9,8 +9,8 @@ use kube::ResourceExt;
 use kube::api::{Api, ListParams};
 use serde_json::{Value, json};
 
+use super::life;
 use crate::kubectl::Kubectl;
-use crate::kubernetes::namespaces;
 use crate::kubernetes::pods::{self, Pods};
 use crate::kubernetes::resource::{Resource, State};
 use crate::say::say;
@@ -45,9 +45,7 @@ pub async fn placed(trial: &mut Trial) -> Result<()> {
     kubectl.run(&format!("taint nodes {named} {POOL}-")).await?;
     kubectl.run(&format!("label nodes {named} {POOL}-")).await?;
     outcome?;
-    namespaces::remove(&trial.kube, namespace).await?;
-    namespaces::make_restricted(&trial.kube, namespace).await?;
-    trial.helm().install(trial.images()?).await
+    life::delete_with_disks(&mut trial.neighbour(NAME)?).await
 }
 
 fn manifest() -> Value {

@@ -9,11 +9,13 @@ use kotoba_proto::Credentials;
 use kube::api::Api;
 use serde_json::json;
 
-use super::operator;
+use super::create::MEMBERS;
+use super::{backup, life, operator};
 use crate::database::Database;
 use crate::database::member::Member;
 use crate::inventory;
 use crate::kubectl::Kubectl;
+use crate::kubernetes::pods::delete_volume_claim;
 use crate::kubernetes::reach;
 use crate::kubernetes::resource::Resource;
 use crate::process::{Program, last_lines};
@@ -26,6 +28,15 @@ const NO_DRIVER: i32 = 77;
 const LIMIT: Duration = Duration::from_secs(240);
 /// Three times a kubelet's look at the Secret.
 const ROTATION_LIMIT: Duration = Duration::from_secs(600);
+
+/// Secures a cluster that this build has founded.
+pub async fn new_cluster(trial: &mut Trial) -> Result<()> {
+    life::create(trial, json!({"replicas": MEMBERS})).await?;
+    secure(trial).await?;
+    let kubectl = Kubectl::find(trial).await?;
+    kubectl.run("delete kotobabackup/closed secret/shop").await?;
+    delete_volume_claim(&trial.kube, trial.installation.namespace, backup::VOLUME).await
+}
 
 pub async fn secure(trial: &mut Trial) -> Result<()> {
     let (kubectl, resource, name) = (
@@ -154,8 +165,9 @@ async fn by_driver(trial: &Trial, ca: &str) -> Result<()> {
 /// Logs in as the reader `report`, with the password that the operator has generated.
 pub(super) async fn log_in_by_driver(trial: &Trial, ca: &str, address: &str) -> Result<()> {
     let settings = &trial.settings;
-    let trusted: PathBuf = settings.scratch.join("ca.crt");
+    let trusted: PathBuf = trial.scratch("ca.crt")?;
     std::fs::write(&trusted, ca)?;
+    let _turn = crate::tools::DRIVER.lock().await;
     let output = Program::new(settings.repository.join("node/tests/drivers/run.sh"))
         .env("PROGRAM", "login.py")
         .env("SSL_CERT_FILE", &trusted)
@@ -172,6 +184,6 @@ pub(super) async fn log_in_by_driver(trial: &Trial, ca: &str, address: &str) -> 
 }
 
 async fn back_up(trial: &Trial) -> Result<()> {
-    let store = super::backup::make_volume(trial, super::backup::VOLUME).await?;
-    super::backup::once(trial, "closed", &store).await.map(drop)
+    let store = backup::make_volume(trial, backup::VOLUME).await?;
+    backup::once(trial, "closed", &store).await.map(drop)
 }

@@ -1,6 +1,6 @@
 //! A second cluster starts with a released build. It is rolled to this build, back, and forward again, and then the upgrade is
 //! finished. No request of the writer may fail. The cluster of the first release is also secured afterwards, and that of the third
-//! uses the new features.
+//! uses the features of level 3. The fourth release uses those features itself, and its data are checked after every roll.
 
 use std::time::Duration;
 
@@ -8,11 +8,13 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 
 use super::create::MEMBERS;
-use super::new_features;
-use crate::images::{self, Image};
+use super::{life, new_features};
+use crate::images::{self, Image, Release};
+use crate::inventory;
 use crate::kubectl::Kubectl;
 use crate::kubernetes::namespaces;
 use crate::kubernetes::resource::State;
+use crate::kubernetes::witness::Witness;
 use crate::process::last_lines;
 use crate::say::say;
 use crate::trial::Trial;
@@ -22,16 +24,6 @@ use crate::writer::{LABEL, SERIAL};
 const NAME: &str = "older";
 const ROLL_LIMIT: Duration = Duration::from_secs(420);
 const COMMAND_LIMIT: Duration = Duration::from_secs(90);
-
-#[derive(Clone, Copy)]
-enum Release {
-    /// Format level 0, without indexes and TLS.
-    First,
-    /// Format level 1.
-    Second,
-    /// Format level 2.
-    Third,
-}
 
 pub async fn from_first_release(main: &mut Trial) -> Result<()> {
     upgrade(main, Release::First).await
@@ -45,13 +37,44 @@ pub async fn from_third_release(main: &mut Trial) -> Result<()> {
     upgrade(main, Release::Third).await
 }
 
-async fn upgrade(main: &mut Trial, release: Release) -> Result<()> {
-    let commit = match release {
-        Release::First => "f78aa4f",
-        Release::Second => "fb0dd75",
-        Release::Third => "8aa8fc0d",
+pub async fn from_fourth_release(main: &mut Trial) -> Result<()> {
+    upgrade(main, Release::Fourth).await
+}
+
+/// Follows the manual's procedure for a cluster that is more than two releases behind.
+pub async fn with_all_members_stopped(trial: &mut Trial) -> Result<()> {
+    let Some(released) = images::provide_released(&trial.settings, &trial.platform, Release::Second).await? else {
+        return Ok(());
     };
-    let Some(released) = images::provide_released(&main.settings, &main.platform, commit).await? else {
+    let present = trial.images()?.node.clone();
+    let resource = life::create(trial, json!({"replicas": MEMBERS, "image": released.name()})).await?;
+    life::write_and_verify(trial).await?;
+    let before = inventory::take(trial).await?;
+
+    resource.edit(&json!({"spec": {"suspend": true}})).await?;
+    trial.pods().wait_for_none(ROLL_LIMIT).await?;
+    resource.edit(&json!({"spec": {"image": present.name()}})).await?;
+    resource
+        .wait_for_reason(("Ready", "False", "Suspended"), COMMAND_LIMIT)
+        .await?;
+    let witness = Witness::start(&trial.pods(), MEMBERS).await?;
+    resource.edit(&json!({"spec": {"suspend": false}})).await?;
+    wait_for_image(trial, &present).await?;
+    let replaced = witness.testimony().stopped;
+    ensure!(
+        replaced.is_empty(),
+        "{replaced:?} had to be replaced after the cluster resumed"
+    );
+    inventory::take(trial).await?.has_members_of(&before)?;
+    trial.verify_writes().await?;
+
+    can_go_back(trial, true).await?;
+    finish(trial).await?;
+    life::write_and_verify(trial).await
+}
+
+async fn upgrade(main: &mut Trial, release: Release) -> Result<()> {
+    let Some(released) = images::provide_released(&main.settings, &main.platform, release).await? else {
         return Ok(());
     };
     let mut trial = main.neighbour(NAME)?;
@@ -73,11 +96,14 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
     });
     trial.resource().apply(&manifest).await?;
     trial.resource().wait_for("Ready", "True", ROLL_LIMIT).await?;
-    let (writer, index) = (
-        trial.writer().await?,
-        format!("CREATE INDEX IF NOT EXISTS FOR (n:{}) ON (n.{SERIAL})", *LABEL),
-    );
+    if release == Release::Fourth {
+        new_features::store(trial).await?;
+    }
+    check_released_data(trial, release).await?;
+    let writer = trial.writer().await?;
+    let index = format!("CREATE INDEX IF NOT EXISTS FOR (n:{}) ON (n.{SERIAL})", *LABEL);
     roll_to(trial, present).await?;
+    check_released_data(trial, release).await?;
     can_go_back(trial, true).await?;
     let created = trial.kotoba(&["query", &index]).await?.output(COMMAND_LIMIT).await?;
     let said = last_lines(&created);
@@ -87,16 +113,18 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
             "an index was not refused:{said}"
         ),
         // The released build has to maintain this index after the rollback.
-        Release::Second | Release::Third => ensure!(created.status.success(), "an index was refused:{said}"),
+        Release::Second | Release::Third | Release::Fourth => {
+            ensure!(created.status.success(), "an index was refused:{said}")
+        }
     }
-    if matches!(release, Release::Third) {
+    if release == Release::Third {
         new_features::are_refused(trial).await?;
     }
     roll_to(trial, released).await?;
+    check_released_data(trial, release).await?;
     roll_to(trial, present).await?;
-    let finish = format!("exec {NAME}-0 -- /kotoba upgrade finish");
-    say(Kubectl::find(trial).await?.run(&finish).await?);
-    can_go_back(trial, false).await?;
+    finish(trial).await?;
+    check_released_data(trial, release).await?;
     for statement in [index.as_str(), "CALL db.awaitIndexes(60)"] {
         trial.kotoba(&["query", statement]).await?.run(COMMAND_LIMIT).await?;
     }
@@ -108,21 +136,39 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
         .wait_for_reason(("TLSReady", "True", "Valid"), ROLL_LIMIT)
         .await?);
     writer.wait_for_more(40).await?;
-    if matches!(release, Release::Third) {
+    if release == Release::Third {
         new_features::work(trial).await?;
     }
     trial.finish_unharmed(writer, "the upgrade").await?;
     trial.verify_writes().await?;
     match release {
         Release::First => super::secure::secure(trial).await,
-        Release::Second => Ok(()),
+        Release::Second | Release::Fourth => Ok(()),
         // The next writer uses another database, so it needs a new record of acknowledged writes.
-        Release::Third => super::life::tenants::in_running_cluster(&mut trial.neighbour(NAME)?).await,
+        Release::Third => life::tenants::in_running_cluster(&mut trial.neighbour(NAME)?).await,
     }
+}
+
+/// Checks the database, the role and the vectors that the fourth release has stored. Earlier releases have none.
+async fn check_released_data(trial: &mut Trial, release: Release) -> Result<()> {
+    match release {
+        Release::First | Release::Second | Release::Third => Ok(()),
+        Release::Fourth => new_features::check_facts(trial, new_features::NEO4J_VERSION).await,
+    }
+}
+
+async fn finish(trial: &Trial) -> Result<()> {
+    let command = format!("exec {}-0 -- /kotoba upgrade finish", trial.installation.cluster);
+    say(Kubectl::find(trial).await?.run(&command).await?);
+    can_go_back(trial, false).await
 }
 
 async fn roll_to(trial: &mut Trial, image: &Image) -> Result<()> {
     trial.resource().edit(&json!({"spec": {"image": image.name()}})).await?;
+    wait_for_image(trial, image).await
+}
+
+async fn wait_for_image(trial: &mut Trial, image: &Image) -> Result<()> {
     until("pods of the other image", ROLL_LIMIT, || async {
         let pods = trial.pods().list().await?.into_values();
         let images = pods.filter_map(|pod| pod.spec?.containers.into_iter().next()?.image);

@@ -10,6 +10,7 @@ use kotoba_proto::v1::{MemberState, MemberStatus};
 use kube::Client;
 use kube::api::{Api, Patch, PatchParams};
 use serde_json::json;
+use tokio::sync::Mutex;
 
 use super::create::MEMBERS;
 use super::operator;
@@ -31,6 +32,9 @@ const WRITES_AFTER: usize = 40;
 /// The least that the resource may say.
 const AUTOMATIC_AFTER_SECONDS: u32 = 60;
 const REPLACE: &str = "kotoba.dev/replace-member";
+
+/// A step holds this lock while it changes whether the default storage class can enlarge volumes, or relies on that setting.
+pub(super) static EXPANSION: Mutex<()> = Mutex::const_new(());
 
 /// No program is sure that a lost disk does not come back, so a person says it.
 pub async fn lost(trial: &mut Trial) -> Result<()> {
@@ -151,6 +155,7 @@ pub async fn grow(trial: &mut Trial) -> Result<()> {
     let status = trial.wait_until_whole(MEMBERS, WHOLE_LIMIT).await?;
     let before = inventory::take(trial).await?;
     let resource = trial.resource();
+    let _expansion = EXPANSION.lock().await;
     let class = StorageClasses::of(trial).await?;
     let can_grow = class.can_grow().await?;
     if !can_grow && !trial.platform.is_ours() {

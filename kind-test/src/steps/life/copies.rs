@@ -50,7 +50,8 @@ pub async fn named_factor(trial: &mut Trial) -> Result<()> {
 }
 
 pub async fn older_cluster(trial: &mut Trial) -> Result<()> {
-    let Some(released) = images::provide_released(&trial.settings, &trial.platform, "fb0dd75").await? else {
+    let Some(released) = images::provide_released(&trial.settings, &trial.platform, images::Release::Second).await?
+    else {
         return Ok(());
     };
     let resource = create(trial, json!({"image": released.name()})).await?;

@@ -56,7 +56,7 @@ async fn plugin(trial: &Trial, command: &str, arguments: &[&str]) -> Result<Stri
 }
 
 async fn shell(trial: &Trial, statement: &str) -> Result<String> {
-    let script = trial.settings.scratch.join("script.cypher");
+    let script = trial.scratch("script.cypher")?;
     std::fs::write(&script, format!("{statement};\n"))?;
     plugin_command(trial, "shell -o json")
         .await?

@@ -17,7 +17,7 @@ const STATEMENT_LIMIT: Duration = Duration::from_secs(60);
 
 pub async fn file_and_url(trial: &mut Trial) -> Result<()> {
     let kubectl = Kubectl::find(trial).await?;
-    let file = trial.settings.scratch.join("people.csv");
+    let file = trial.scratch("people.csv")?;
     std::fs::write(&file, PEOPLE)?;
     let creation = format!("create configmap people --from-file {}", file.display());
     kubectl.run(&creation).await?;

@@ -88,7 +88,8 @@ pub async fn access_removed(trial: &mut Trial) -> Result<()> {
 
 /// The first release has no users.
 pub async fn older_image(trial: &mut Trial) -> Result<()> {
-    let Some(released) = images::provide_released(&trial.settings, &trial.platform, "f78aa4f").await? else {
+    let Some(released) = images::provide_released(&trial.settings, &trial.platform, images::Release::First).await?
+    else {
         return Ok(());
     };
     let resource = create(trial, json!({"image": released.name()})).await?;
@@ -131,10 +132,11 @@ pub async fn node_port(trial: &mut Trial) -> Result<()> {
         })
         .await?;
     }
-    let expose = json!({"type": "NodePort", "loadBalancerClass": null, "nodePorts": {"bolt": 30087}});
+    // Kubernetes gives the ports below 30086 to other Services only if all higher ones are taken.
+    let expose = json!({"type": "NodePort", "loadBalancerClass": null, "nodePorts": {"bolt": 30077}});
     resource.edit(&json!({"spec": {"expose": expose}})).await?;
     let (grpc, bolt) = connect::external(trial, "").await?;
-    ensure!(bolt.ends_with(":30087"), "the address is {bolt}");
+    ensure!(bolt.ends_with(":30077"), "the address is {bolt}");
     connect::wait_for_port(&grpc).await?;
     let trusted = ca(trial).await?;
     let address = bolt.strip_prefix("neo4j+s://").context("the address asks for no TLS")?;

@@ -15,7 +15,7 @@ use crate::database::status::voters;
 use crate::database::{Database, member::Member};
 use crate::kubectl::Kubectl;
 use crate::say::say;
-use crate::steps::operator;
+use crate::steps::{operator, volumes};
 use crate::trial::{CLUSTER_LABEL, Trial};
 use crate::wait::{until, when_none};
 
@@ -97,6 +97,7 @@ pub async fn other_class(trial: &mut Trial) -> Result<()> {
     let name = &resource.name;
     let writer = trial.writer().await?;
     if trial.platform.is_ours() {
+        let _expansion = volumes::EXPANSION.lock().await;
         resource.edit(&json!({"spec": {"storage": {"size": "2Gi"}}})).await?;
         expect_stall(&resource, "ResizeFailed", &["Set spec.storage.size back"]).await?;
         resource.edit(&json!({"spec": {"storage": {"size": "1Gi"}}})).await?;

@@ -69,7 +69,7 @@ async fn apply(trial: &Trial, fields: Value) -> Result<Resource> {
 }
 
 /// Applies a small cluster, and waits until it is ready.
-async fn create(trial: &Trial, fields: Value) -> Result<Resource> {
+pub(super) async fn create(trial: &Trial, fields: Value) -> Result<Resource> {
     let resource = apply(trial, fields).await?;
     wait_until_ready(&resource).await?;
     Ok(resource)
@@ -107,7 +107,7 @@ async fn finish(trial: &mut Trial, writer: Writer) -> Result<()> {
     trial.verify_writes().await
 }
 
-async fn write_and_verify(trial: &mut Trial) -> Result<()> {
+pub(super) async fn write_and_verify(trial: &mut Trial) -> Result<()> {
     let writer = trial.writer().await?;
     finish(trial, writer).await
 }
@@ -118,7 +118,7 @@ async fn delete(trial: &Trial) -> Result<()> {
 }
 
 /// Deletes the cluster and its disks as the manual describes. The generated Secrets must go with them.
-async fn delete_with_disks(trial: &mut Trial) -> Result<()> {
+pub(super) async fn delete_with_disks(trial: &mut Trial) -> Result<()> {
     trial.close_reach();
     let (kubectl, name) = (Kubectl::find(trial).await?, trial.installation.cluster);
     let selector = format!("--selector {CLUSTER_LABEL}={name}");

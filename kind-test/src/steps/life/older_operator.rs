@@ -4,34 +4,39 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 
 use super::{LIMIT, create, delete_with_disks, wait_until_ready, write_and_verify};
-use crate::images;
+use crate::images::{self, Release};
 use crate::kubectl::Kubectl;
 use crate::kubernetes::pods::delete_volume_claim;
 use crate::steps::absence::replace_operator;
 use crate::steps::{backup, operator};
 use crate::trial::Trial;
 
-const NAME: &str = "older-operator";
+pub async fn of_third_release(main: &mut Trial) -> Result<()> {
+    take_over(main, Release::Third, "third-operator").await
+}
 
-pub async fn is_upgraded(main: &mut Trial) -> Result<()> {
-    let Some(released) = images::provide_released_with_operator(&main.settings, &main.platform, "8aa8fc0d").await?
-    else {
+pub async fn of_fourth_release(main: &mut Trial) -> Result<()> {
+    take_over(main, Release::Fourth, "fourth-operator").await
+}
+
+async fn take_over(main: &mut Trial, release: Release, name: &'static str) -> Result<()> {
+    let Some(released) = images::provide_released_with_operator(&main.settings, &main.platform, release).await? else {
         return Ok(());
     };
     replace_operator(main, &released).await?;
-    let mut trial = main.neighbour(NAME)?;
+    let mut trial = main.neighbour(name)?;
     let spec = json!({"replicas": 3, "changes": {}, "readReplicas": [{"name": "a"}]});
     let cluster = create(&trial, spec).await?;
-    let store = backup::make_volume(&trial, NAME).await?;
-    let spec = json!({"cluster": NAME, "store": store, "schedule": "0 3 1 1 *", "continuous": true});
-    let schedule = backup::apply(&trial, "KotobaBackupSchedule", NAME, spec).await?;
+    let store = backup::make_volume(&trial, name).await?;
+    let spec = json!({"cluster": name, "store": store, "schedule": "0 3 1 1 *", "continuous": true});
+    let schedule = backup::apply(&trial, "KotobaBackupSchedule", name, spec).await?;
     cluster.wait_for("ReadReplicasReady", "True", LIMIT).await?;
     schedule.wait_for("Archiving", "True", LIMIT).await?;
     let before = pods(&trial).await?;
     ensure!(before.len() == 5, "the pods are {before:?}");
 
     replace_operator(main, main.images()?).await?;
-    // Only the new operator writes this condition.
+    // The operator of the third release does not write this condition.
     cluster.wait_for("Writable", "True", LIMIT).await?;
     operator::wait_for_another_look(&cluster).await?;
     wait_until_ready(&cluster).await?;
@@ -41,14 +46,16 @@ pub async fn is_upgraded(main: &mut Trial) -> Result<()> {
 
     schedule.delete(LIMIT).await?;
     delete_with_disks(&mut trial).await?;
-    delete_volume_claim(&trial.kube, trial.installation.namespace, NAME).await
+    delete_volume_claim(&trial.kube, trial.installation.namespace, name).await
 }
 
 /// Returns the name of each pod, with the id of its container.
 async fn pods(trial: &Trial) -> Result<Vec<String>> {
     let command = "get pods -o custom-columns=NAME:.metadata.name,CONTAINER:.status.containerStatuses[0].containerID";
     let listed = Kubectl::find(trial).await?.run(command).await?;
-    let own = listed.lines().filter(|line| line.starts_with(NAME));
+    let own = listed
+        .lines()
+        .filter(|line| line.starts_with(trial.installation.cluster));
     Ok(own
         .map(|line| Vec::from_iter(line.split_whitespace()).join(" "))
         .collect())

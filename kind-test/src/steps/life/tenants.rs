@@ -28,7 +28,7 @@ async fn apply_example(trial: &Trial) -> Result<()> {
     let kubectl = Kubectl::find(trial).await?;
     let name = trial.installation.cluster;
     let example = std::fs::read_to_string(trial.settings.repository.join("docs/examples/tenants.yaml"))?;
-    let file = trial.settings.scratch.join("tenants.yaml");
+    let file = trial.scratch("tenants.yaml")?;
     std::fs::write(&file, example.replace("sample", name))?;
     kubectl.run(&format!("apply -f {}", file.display())).await.map(drop)
 }

@@ -1,7 +1,7 @@
 # What a person types. `make help` lists it; each target is one line here and a script where it needs more.
 
 .DEFAULT_GOAL := help
-.PHONY: help dev plans test sim integration e2e soak check docs fix bench release up down generate console clean
+.PHONY: help dev plans test sim integration e2e soak soak-release soak-status check docs fix bench release up down generate console clean
 
 help: ## List the targets
 	@sed -n 's/^\([a-z0-9-]*\):.*## /  \1\t/p' $(MAKEFILE_LIST) | expand -t 15
@@ -9,7 +9,7 @@ help: ## List the targets
 dev: bin/kotoba ## A three-member database on this machine, without Kubernetes (ctrl-c ends it)
 	bin/kotoba dev
 
-test: ## Test every crate, and a cluster of real processes; needs only Rust and a C compiler
+test: ## Test the database, the operator and a cluster of real processes; needs only Rust and a C compiler
 	scripts/test.sh test
 
 sim: ## Simulate clusters under faults with new seeds (SEEDS=20); SEED=n repeats one run with its trace
@@ -18,7 +18,7 @@ sim: ## Simulate clusters under faults with new seeds (SEEDS=20); SEED=n repeats
 check: ## Check the format, lints, licences, generated files, manual and chart
 	scripts/check.sh
 
-integration: ## Test clusters under faults, earlier releases, Neo4j's drivers and the console
+integration: ## Test clusters under faults, the simulation, earlier releases, Neo4j's drivers and the tools
 	scripts/test.sh integration
 
 e2e: ## Test the operator and the database on a real Kubernetes
@@ -26,6 +26,12 @@ e2e: ## Test the operator and the database on a real Kubernetes
 
 soak: ## The checks that are too long for CI; PARTS='model faults' runs only those parts
 	scripts/soak.sh $(PARTS)
+
+soak-release: ## The checks that are reserved for a release, on a release build
+	scripts/soak.sh --release $(PARTS)
+
+soak-status: ## Print which parts of the soak hold for HEAD
+	scripts/soak.sh --status
 
 docs: ## Build the manual as a searchable book in target/book
 	scripts/docs.sh

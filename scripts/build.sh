@@ -6,23 +6,31 @@ cd "$(dirname "$0")/.."
 # shellcheck source=profile.sh
 source scripts/profile.sh
 
-[[ $# -gt 0 ]] || { echo "usage: build.sh PROGRAM..." >&2 && exit 2; }
-programs=()
-for program in "$@"; do
-  if [[ $program == kotoba && ${KOTOBA_PROFILE:-} == release ]]; then
-    scripts/build-release.sh bin kotoba
-  else
-    programs+=("$program")
-  fi
-done
-[[ ${#programs[@]} -gt 0 ]] || exit 0
+copy_to_bin() {
+  local program
+  mkdir -p bin
+  for program in "$@"; do
+    cmp -s "$built/$program" "bin/$program" && continue
+    # The rename lets the previous program continue if it is running.
+    cp "$built/$program" "bin/$program.$$"
+    mv "bin/$program.$$" "bin/$program"
+    rm -f "bin/$program.debug"
+  done
+}
 
-in_profile build-all --timings "${programs[@]/#/--bin=}"
-mkdir -p bin
-for program in "${programs[@]}"; do
-  cmp -s "$built/$program" "bin/$program" && continue
-  # The rename lets the previous program continue if it is running.
-  cp "$built/$program" "bin/$program.$$"
-  mv "bin/$program.$$" "bin/$program"
-  rm -f "bin/$program.debug"
+[[ $# -gt 0 ]] || { echo "usage: build.sh PROGRAM..." >&2 && exit 2; }
+together=()
+for program in "$@"; do
+  case $program,${KOTOBA_PROFILE:-} in
+    kotoba,release) scripts/build-release.sh bin kotoba ;;
+    kotoba,quick)
+      in_profile build-all --timings "${without_tools[@]}" --bin kotoba
+      copy_to_bin kotoba
+      ;;
+    *) together+=("$program") ;;
+  esac
 done
+if [[ ${#together[@]} -gt 0 ]]; then
+  in_profile build-all --timings "${together[@]/#/--bin=}"
+  copy_to_bin "${together[@]}"
+fi

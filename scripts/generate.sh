@@ -4,9 +4,11 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-# Naming a test gives the libraries the features that they have in `make test`, so they are not compiled a second time.
-cargo build-all --quiet --bin kotoba --bin kotoba-operator --bin kubectl-kotoba --test it
-built=${CARGO_TARGET_DIR:-target}/debug
+# The text of these files does not depend on the profile, so the default is the one that compiles most quickly.
+KOTOBA_PROFILE=${KOTOBA_PROFILE:-dev}
+# shellcheck source=profile.sh
+source scripts/profile.sh
+in_profile build-all --quiet --bin kotoba --bin kotoba-operator --bin kubectl-kotoba
 
 # The files are first written to this folder, under the paths that they have in the checkout.
 fresh=$(mktemp -d)

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# sim.sh NAME: runs tests of the suite `simulation` in an optimised build. docs/design/simulation.md describes SEED and SEEDS.
-# KOTOBA_PROFILE=dev reuses the build of `make test`, whose runs take about ten times as long.
+# sim.sh NAME: runs tests of the suite `simulation`. docs/design/simulation.md describes SEED, SEEDS and MINUTES.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+# shellcheck source=profile.sh
+source scripts/profile.sh
 
-cargo test-all --profile "${KOTOBA_PROFILE:-tuning}" --test simulation -- --include-ignored --nocapture "$@"
+in_profile test-all --test simulation -- --include-ignored --nocapture "$@"

@@ -1,155 +1,131 @@
 #!/usr/bin/env bash
-# Runs the checks that are too long for CI. `soak.sh PART...` runs only those parts. CONTRIBUTING.md describes them.
+# Runs the checks that are too long for CI, and records the result of each part. CONTRIBUTING.md describes them.
+#
+#   soak.sh [PART...]             runs the named parts, or else the ordinary parts that do not hold for HEAD yet
+#   soak.sh --release [PART...]   does the same with a release build, and with the parts that are reserved for a release
+#   soak.sh --status              only prints which parts hold for HEAD
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-parts=(model simulation planted-faults faults fuzz conformance oracle migration programs histories regions large-moves large-transactions kubernetes oldest-kubernetes backups large-graph neighbours endurance)
+# The stages run one after the other. A stage has one or two lanes, which `|` separates and which run at the same time.
+# The parts of a lane run in order.
+ordinary_stages=(
+  "kubernetes | simulation model raft fuzz"
+  "histories regions"
+  "programs migration | oracle conformance faults"
+  "bombs large-transactions growth backups neighbours"
+)
+release_stages=(
+  "readme oldest-kubernetes oldest-upgrades programs-neo4j-5 large-moves large-graph endurance planted-faults"
+)
+# These parts depend on no real clock, so they run at the lowest priority.
+background_parts=(simulation model fuzz)
 
-soak_model() {
-  model() {
-    cargo run --quiet --locked --release --manifest-path node/transaction/model/Cargo.toml \
-      --target-dir "${CARGO_TARGET_DIR:-target}" -- "$@"
-  }
-  model check lastopt
-  model mutate
-  model split
-  model remote-cache
-  model walk lastopt 10
-}
-
-soak_simulation() {
-  scripts/sim.sh twenty_runs_repeat_exactly
-  SEEDS=100 scripts/sim.sh writes_resume_soon
-  SEEDS=1000 scripts/sim.sh new_seeds_pass
-}
-
-# This changes the checkout until it ends. The faults act only if a variable names them.
-soak_planted-faults() {
-  git apply node/tests/simulation/planted-faults.patch
-  trap 'git apply --reverse node/tests/simulation/planted-faults.patch' EXIT
-  scripts/sim.sh planted_faults_are_found
-  # The simulation rarely lets an invalidation overtake an extract, so a test that holds the extract back must find this fault.
-  local test=remote_cache::an_extract_that_arrives_after_its_invalidation_is_not_kept
-  cargo test-all --test it "$test"
-  if KOTOBA_PLANTED_FAULT=late-extract cargo test-all --test it "$test"; then
-    echo "the fault late-extract was not found" >&2
-    return 1
-  fi
-}
-
-# These tests run with openraft's checks of its own state.
-ignored_tests() {
-  cargo test-all --config profile.dev.package.validit.debug-assertions=true --tests --no-fail-fast -- --ignored "$@"
-}
-
-soak_faults() {
-  scripts/build-release.sh bin kotoba
-  KOTOBA_BINARY=$PWD/bin/kotoba ignored_tests --test-threads=2 --skip conformance:: --skip cypher::oracle:: --skip real_neo4j --skip large_move:: \
-    --skip scale_out:: --skip the_data_of_a_release_is_made --skip large_transactions_ --skip seeds::
-}
-
-soak_fuzz() {
-  scripts/fuzz.sh 60
-}
-
-soak_conformance() {
-  scripts/build-release.sh bin kotoba
-  export KOTOBA_BINARY=$PWD/bin/kotoba
-  # This test is timed, so no other runs beside it.
-  ignored_tests --nocapture conformance::bombs
-  ignored_tests --nocapture conformance:: --skip conformance::bombs
-}
-
-soak_oracle() {
-  ignored_tests --nocapture cypher::oracle::
-}
-
-soak_migration() {
-  ignored_tests --test-threads=1 real_neo4j
-}
-
-soak_programs() {
-  scripts/build-release.sh bin kotoba
-  node/tests/programs/run.sh bin/kotoba
-  KOTOBA_NEO4J_VERSION=5.26.0 node/tests/programs/run.sh bin/kotoba
-}
-
-soak_histories() {
-  scripts/build-release.sh bin kotoba
-  node/tests/histories/run.sh bin/kotoba --folder target/soak
-}
-
-soak_regions() {
-  scripts/build-release.sh bin kotoba
-  node/tests/histories/run.sh bin/kotoba --folder target/soak --only regions --clusters 2 --transactions 10000 --clients 20
-}
-
-# These tests are timed, so they run one after the other.
-soak_large-moves() {
-  scripts/build-release.sh bin kotoba
-  KOTOBA_BINARY=$PWD/bin/kotoba ignored_tests --nocapture --test-threads=1 large_move:: scale_out::
-}
-
-soak_large-transactions() {
-  scripts/build-release.sh bin kotoba
-  KOTOBA_BINARY=$PWD/bin/kotoba ignored_tests large_transactions_
-}
-
-kind_test() {
-  scripts/build-release.sh bin kotoba
-  KOTOBA_PROFILE=${KOTOBA_PROFILE:-quick} scripts/build-release.sh bin kind-test
-  bin/kind-test run "$@"
-}
-
-soak_kubernetes() {
-  kind_test
-}
-
-# This covers two extremes at once: the oldest supported Kubernetes, and a network without IPv4.
-soak_oldest-kubernetes() {
-  export KOTOBA_OLDEST=1 KOTOBA_IPV6=1
-  kind_test --only install,helm-test,create,connect,refused,placed,dependency,uninstall
-}
-
-# The figures are written to target/soak/RESULTS.md.
-measure() {
-  scripts/build-release.sh bin kotoba
-  cargo run --quiet --locked --profile "${KOTOBA_PROFILE:-release}" -p kotoba-bench -- \
-    --rounds 1 --results target/soak --plots target/soak --only "$@"
-}
-
-soak_backups() {
-  measure backups
-}
-
-soak_large-graph() {
-  measure bulk --bulk-nodes 800000
-}
-
-soak_neighbours() {
-  measure neighbours
-}
-
-soak_endurance() {
-  scripts/build-release.sh bin kotoba
-  node/tests/endurance/run.sh bin/kotoba
-}
+mode=ordinary
+if [[ ${1:-} == --release || ${1:-} == --status || ${1:-} == --run ]]; then
+  mode=${1#--}
+  shift
+fi
+[[ $mode != release ]] || export KOTOBA_PROFILE=release
+# shellcheck source=profile.sh
+source scripts/profile.sh
+# shellcheck source=soak-parts.sh
+source scripts/soak-parts.sh
+# shellcheck source=soak-results.sh
+source scripts/soak-results.sh
 
 # Each part runs in a process of its own, because `set -e` has no effect in a function whose result is tested.
-if [[ ${1:-} == --run ]]; then
-  "soak_$2"
+if [[ $mode == run ]]; then
+  folder=$soak_folder/$1
+  mkdir -p "$folder"
+  export KOTOBA_BINARY=$PWD/bin/kotoba
+  "part_$1"
   exit
 fi
+
+read -ra ordinary_parts <<<"${ordinary_stages[*]//|/}"
+read -ra release_parts <<<"${release_stages[*]//|/}"
+
+# contains WORD WORD...: returns whether the first word is among the others.
+contains() { [[ " ${*:2} " == *" $1 "* ]]; }
+
+run_part() {
+  local part=$1 began=$SECONDS log=$soak_folder/$1.log skips=$soak_folder/$1.skips priority=0 code=0 result=passed
+  contains "$part" "${background_parts[@]}" && priority=19
+  echo "==== $part has begun; its log is $log"
+  record "$part" "$tested" unfinished 0
+  : >"$skips"
+  KOTOBA_SKIPS=$skips nice -n "$priority" scripts/soak.sh --run "$part" </dev/null 2>&1 | tee "$log" | sed -u "s/^/$part: /" || code=$?
+  if [[ $code != 0 && $code != 77 ]]; then
+    result=failed
+  elif [[ $code == 77 || -s $skips ]]; then
+    result=skipped
+  fi
+  # A part compiles and reads files of the checkout, so its result belongs to no commit if the checkout has changed.
+  local commit=$tested
+  is_checkout_of "$tested" || commit=${tested%+changes}+changes
+  record "$part" "$commit" "$result" $((SECONDS - began))
+  echo "==== $part has $result after $((SECONDS - began)) s"
+}
+
+run_lane() {
+  local part
+  for part in "$@"; do
+    if contains "$part" "${chosen[@]}"; then run_part "$part"; fi
+  done
+}
+
+# The lanes form a pipeline that carries no data. Unlike background jobs, the commands of a pipeline end at Ctrl-C.
+run_stage() {
+  local first second
+  read -ra first <<<"${1%|*}"
+  read -ra second <<<"$(cut -s -d '|' -f 2 <<<"$1")"
+  { run_lane "${first[@]}" >&3 | run_lane "${second[@]}"; } 3>&1
+}
+
+build() {
+  local programs=(kotoba)
+  [[ ! " ${chosen[*]} " =~ kubernetes|oldest-upgrades ]] || programs+=(kotoba-operator kubectl-kotoba kind-test)
+  [[ ! " ${chosen[*]} " =~ backups|neighbours|large-graph ]] || programs+=(kotoba-bench)
+  scripts/build.sh "${programs[@]}"
+}
+
+if [[ $mode == status ]]; then
+  print_results "make soak" "${ordinary_parts[@]}"
+  print_results "make soak-release" "${release_parts[@]}"
+  exit
+fi
+
 chosen=("$@")
-[[ $# -gt 0 ]] || chosen=("${parts[@]}")
-for part in "${chosen[@]}"; do
-  [[ " ${parts[*]} " == *" $part "* ]] || { echo "there is no part $part; the parts are: ${parts[*]}" >&2; exit 2; }
+for part in "$@"; do
+  if ! contains "$part" "${ordinary_parts[@]}" "${release_parts[@]}"; then
+    echo "there is no part $part; the parts are: ${ordinary_parts[*]} ${release_parts[*]}" >&2
+    exit 2
+  fi
 done
-# shellcheck source=phases.sh
-source scripts/phases.sh
-trap report EXIT
-failed=0
+if [[ $# == 0 ]]; then
+  candidates=("${ordinary_parts[@]}")
+  [[ $mode != release ]] || candidates=("${release_parts[@]}")
+  for part in "${candidates[@]}"; do
+    holds "$part" || chosen+=("$part")
+  done
+fi
+
+tested=$(git rev-parse --short=8 HEAD)
+if ! is_checkout_of "$tested"; then
+  echo "The checkout has uncommitted changes, so the results will hold for no commit." >&2
+  tested+=+changes
+fi
+if [[ ${#chosen[@]} -gt 0 ]]; then
+  build
+  for stage in "${ordinary_stages[@]}" "${release_stages[@]}"; do
+    run_stage "$stage"
+  done
+fi
+
+print_results "make soak" "${ordinary_parts[@]}"
+print_results "make soak-release" "${release_parts[@]}"
+echo "This run took $((SECONDS / 60)) min."
 for part in "${chosen[@]}"; do
-  phase "$part" scripts/soak.sh --run "$part" || failed=1
+  [[ $(result_of "$part") != failed ]] || exit 1
 done
-exit "$failed"

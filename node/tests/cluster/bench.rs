@@ -27,7 +27,6 @@ fn count(row: &Value) -> u64 {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn each_workload_answers_and_leaves_only_what_was_there_before() {
     run(async {
         let cluster = Cluster::of(3).await;

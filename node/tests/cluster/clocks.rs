@@ -15,7 +15,6 @@ const YEARS_MS: i64 = 20 * 365 * 24 * 3_600_000;
 
 /// Everyone writes, with edges over partitions, while clocks jump: every acknowledged write is there once, and writes go on.
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn clocks_that_are_hours_off_or_jump_lose_nothing_and_hold_up_nobody() {
     simulate(async {
         let mut cluster = Cluster::of(3).await;
@@ -56,7 +55,6 @@ fn clocks_that_are_hours_off_or_jump_lose_nothing_and_hold_up_nobody() {
 
 /// Time is given to a member that is away; by one clock it is over at once, by those of the others it runs.
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_leader_whose_clock_jumps_gives_nobody_up_before_the_time_and_not_never() {
     simulate(async {
         let after = Duration::from_secs(12);

@@ -92,7 +92,6 @@ async fn check(cluster: &Cluster, writer: Writer, through: u64) {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn four_members_drain_to_three_under_a_writer_and_no_request_fails() {
     simulate(async {
         let mut cluster = four().await;
@@ -207,7 +206,6 @@ fn a_drain_is_refused_where_the_rest_could_not_hold_the_replicas_and_nothing_is_
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn the_meta_leader_leaves_and_another_goes_on_with_its_drain() {
     simulate(async {
         let mut cluster = four().await;

@@ -189,7 +189,6 @@ async fn check_told(client: &KotobaCluster, told: BTreeMap<u64, ContentId>) {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn what_eventual_writers_are_told_was_there_whatever_else_commits_at_the_same_time() {
     simulate(async {
         let cluster = Cluster::with(Pace::default(), 3, 2).await;

@@ -257,7 +257,6 @@ fn a_number_that_was_used_for_another_request_and_a_client_id_of_another_length_
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn every_write_of_a_client_is_there_once_though_members_are_killed_under_it() {
     simulate(async {
         let mut cluster = Cluster::of(3).await;

@@ -73,7 +73,6 @@ fn assert_spread(status: &GetStatusResponse, members: usize) {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn three_members_grow_to_five_under_a_writer_and_nothing_is_lost() {
     simulate(async {
         let mut cluster = Cluster::with(Pace::default(), 3, MANY).await;
@@ -126,7 +125,6 @@ fn a_rebalance_outlives_the_crash_of_the_meta_leader() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_member_that_crashes_while_it_joins_and_while_replicas_move_to_it_is_taken_in_all_the_same() {
     simulate(async {
         let mut cluster = Cluster::with(Pace::with_short_log(), 3, MANY).await;

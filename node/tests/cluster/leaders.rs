@@ -84,7 +84,6 @@ fn writes_resume_within_two_seconds_after_the_member_with_all_leaders_is_killed(
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn gathered_leaders_spread_when_the_cluster_grows_to_five_members() {
     simulate(async {
         let mut cluster = gathered_cluster().await;

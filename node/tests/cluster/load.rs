@@ -143,7 +143,6 @@ async fn kill_among_relationships(cluster: &Cluster, folder: &Path, count: u64) 
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_load_that_is_killed_again_and_again_makes_the_graph_of_one_that_is_not() {
     run(async {
         let folder = tempfile::tempdir().unwrap();
@@ -185,7 +184,6 @@ fn lose_last_answer(folder: &Path) -> bool {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn batches_whose_receipts_are_gone_are_found_by_their_rows() {
     run(async {
         let folder = tempfile::tempdir().unwrap();
@@ -218,7 +216,6 @@ fn batches_whose_receipts_are_gone_are_found_by_their_rows() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn rows_that_another_client_created_too_are_listed_and_created_again_only_when_asked_for() {
     run(async {
         let folder = tempfile::tempdir().unwrap();
@@ -430,7 +427,6 @@ async fn delete_node_with_edges(edge_type: &str, count: usize) -> String {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_node_with_more_edges_than_one_entry_holds_is_deleted_in_one_transaction() {
     run(async {
         // A long type is in two keys of each relationship.
@@ -440,7 +436,6 @@ fn a_node_with_more_edges_than_one_entry_holds_is_deleted_in_one_transaction() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_node_with_more_edges_than_one_transaction_holds_is_deleted() {
     run(async {
         let told = delete_node_with_edges("T", 100_001).await;

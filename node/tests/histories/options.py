@@ -13,7 +13,7 @@ class Options:
     binary: Path
     only: str | None
     seed: int
-    transactions: int
+    seconds: int
     clusters: int
     clients: int
     time_limit_s: int
@@ -28,8 +28,9 @@ def parse() -> Options:
     parts = "run only the planted faults, or only the clusters under faults, or instead of both the clusters in regions"
     add("--only", choices=["planted", "faults", "regions"], help=parts)
     add("--seed", type=int, default=random.randrange(10**9), help="seed of all random choices (default: random)")
-    add("--transactions", type=_positive, default=100_000, help="transactions that must commit (default: %(default)s)")
-    add("--clusters", type=_positive, default=5, help="new clusters that share the transactions (default: %(default)s)")
+    duration = "how long faults are injected into each cluster; every kind occurs even if that takes longer (default: %(default)s)"
+    add("--seconds", type=_positive, default=150, help=duration)
+    add("--clusters", type=_positive, default=3, help="new clusters, one after the other (default: %(default)s)")
     add("--clients", type=_positive, default=10, help="concurrent clients (default: %(default)s)")
     add("--time-limit-s", type=_positive, default=3600, help="the run fails after this time (default: %(default)s)")
     own_network = f"127.{100 + os.getpid() // 256 % 100}.{os.getpid() % 256}"

@@ -24,8 +24,7 @@ from workloads.counts import Counts
 from workloads.seek import Seeks
 from workloads.unique import Claims
 
-# The cluster must commit its share of the transactions, divided by this number, between two faults.
-INTERVALS_PER_CLUSTER = 20
+COMMITS_BETWEEN_FAULTS = 250
 PROGRESS_INTERVAL_S = 15
 
 
@@ -41,7 +40,6 @@ class Trial:
         self._fails_over = number % 2 == 1
         self._has_five_members = number % 3 != 1
         self._random = Random(f"{options.seed} {number}")
-        self._share = -(-options.transactions // options.clusters)
         self._workloads = new_workloads()
         self.history = History()
 
@@ -99,12 +97,13 @@ class Trial:
             schema.check_indexes(through=member)
 
     def _inject(self, cluster: Cluster, faults: Faults | RegionFaults, copies: Copies | None) -> None:
-        """Runs one whole round of faults, and then further faults until enough transactions have committed."""
+        """Runs one whole round of faults, and then further faults until the time is up."""
         is_first_round = True
+        deadline = self.history.now() + self._options.seconds
         self._wait_for_commits(cluster)
         while True:
             for fault in faults.round():
-                if self.history.anomalies or (not is_first_round and self.history.committed >= self._share):
+                if self.history.anomalies or (not is_first_round and self.history.now() >= deadline):
                     return
                 if copies:
                     copies.disturb()
@@ -115,7 +114,7 @@ class Trial:
 
     def _wait_for_commits(self, cluster: Cluster) -> None:
         history = self.history
-        goal = history.committed + min(self._share // INTERVALS_PER_CLUSTER, 1000) + 1
+        goal = history.committed + COMMITS_BETWEEN_FAULTS
         while history.committed < goal and not history.anomalies:
             for member in cluster.members:
                 member.require_no_exit()

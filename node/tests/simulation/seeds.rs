@@ -21,7 +21,7 @@ const MAX_FAILURES: usize = 20;
 #[test]
 fn fixed_seeds_pass() {
     if let Some(simulation) = Simulation::of_this_test(|seed| Scenario::of_seed(seed).run()) {
-        run_seeds(&simulation, FIXED_SEEDS);
+        run_seeds(&simulation, FIXED_SEEDS, |_| false);
     }
 }
 
@@ -33,7 +33,8 @@ fn new_seeds_pass() {
     };
     let seed = number_in_variable("SEED");
     let count = number_in_variable("SEEDS");
-    if let (Some(seed), None) = (seed, count) {
+    let minutes = number_in_variable("MINUTES");
+    if let (Some(seed), None, None) = (seed, count, minutes) {
         let outcome = simulation.run_with(seed, show_trace);
         let report = outcome.unwrap_or_else(|failure| panic!("{failure}"));
         return println!(
@@ -42,13 +43,29 @@ fn new_seeds_pass() {
         );
     }
     let first = seed.unwrap_or_else(|| rand::random::<u32>().into());
+    if let Some(minutes) = minutes {
+        return run_for(&simulation, first, Duration::from_mins(minutes));
+    }
     let count = count.unwrap_or(DEFAULT_NEW_SEEDS);
-    let counts = run_seeds(&simulation, first..first + count);
+    let counts = run_seeds(&simulation, first..first + count, |_| false);
+    if count >= SEEDS_FOR_EVERY_EVENT {
+        assert_every_event_took_effect(&counts);
+    }
+}
+
+/// Runs seeds until the time is up and every kind of event has taken effect.
+fn run_for(simulation: &Simulation, first: u64, duration: Duration) {
+    let deadline = Instant::now() + duration;
+    let counts = run_seeds(simulation, first..u64::MAX, |progress| {
+        let is_complete = progress.passed > 0 && progress.counts.kinds_without_effect().is_empty();
+        Instant::now() >= deadline && (is_complete || progress.passed >= SEEDS_FOR_EVERY_EVENT)
+    });
+    assert_every_event_took_effect(&counts);
+}
+
+fn assert_every_event_took_effect(counts: &Counts) {
     let missing = counts.kinds_without_effect();
-    assert!(
-        count < SEEDS_FOR_EVERY_EVENT || missing.is_empty(),
-        "these events never took effect: {missing:?}"
-    );
+    assert!(missing.is_empty(), "these events never took effect: {missing:?}");
 }
 
 #[test]
@@ -117,39 +134,49 @@ fn check_determinism(seeds: Range<u64>, duration: Duration) {
     });
 }
 
-fn run_seeds(simulation: &Simulation, seeds: Range<u64>) -> Counts {
-    let counts = Mutex::new(Counts::default());
-    let failures = Mutex::new(Vec::new());
-    in_parallel(seeds.clone(), |seed| {
-        if failures.lock().unwrap().len() >= MAX_FAILURES {
-            return;
-        }
+/// The outcome of the seeds that have ended so far.
+#[derive(Default)]
+struct Progress {
+    passed: u64,
+    counts: Counts,
+    /// The commands that repeat the failed seeds.
+    failures: Vec<String>,
+}
+
+fn run_seeds(simulation: &Simulation, seeds: Range<u64>, is_enough: impl Fn(&Progress) -> bool + Sync) -> Counts {
+    let progress = Mutex::new(Progress::default());
+    let wanted_seeds = seeds.take_while(|_| {
+        let progress = progress.lock().unwrap();
+        progress.failures.len() < MAX_FAILURES && !is_enough(&progress)
+    });
+    in_parallel(wanted_seeds, |seed| {
         let began = Instant::now();
-        match simulation.run(seed) {
+        let outcome = simulation.run(seed);
+        let mut progress = progress.lock().unwrap();
+        match outcome {
             Ok(report) => {
-                let position = format!("{} of {}", seed - seeds.start + 1, seeds.end - seeds.start);
+                progress.passed += 1;
+                progress.counts.add_printed(&report.text);
                 let times = format!("{:.0?} of virtual time in {:.1?}", report.virtual_time, began.elapsed());
-                println!("seed {seed} ({position}) has passed: {times}");
-                counts.lock().unwrap().add_printed(&report.text);
+                println!("seed {seed} has passed ({} so far): {times}", progress.passed);
             }
             Err(failure) => {
                 println!("{failure}");
-                failures.lock().unwrap().push(format!("make sim SEED={seed}"));
+                progress.failures.push(format!("make sim SEED={seed}"));
             }
         }
     });
-    let counts = counts.into_inner().unwrap();
-    println!("{counts}");
-    let failures = failures.into_inner().unwrap();
+    let progress = progress.into_inner().unwrap();
+    println!("{}", progress.counts);
     assert!(
-        failures.is_empty(),
+        progress.failures.is_empty(),
         "Repeat the failed runs with:\n{}",
-        failures.join("\n")
+        progress.failures.join("\n")
     );
-    counts
+    progress.counts
 }
 
-fn in_parallel(seeds: Range<u64>, run: impl Fn(u64) + Sync) {
+fn in_parallel(seeds: impl Iterator<Item = u64> + Send, run: impl Fn(u64) + Sync) {
     let seeds = Mutex::new(seeds);
     let next_seed = || seeds.lock().unwrap().next();
     std::thread::scope(|scope| {

@@ -260,55 +260,46 @@ fn an_operator_that_dies_at_some_writes_of_a_scale_out_is_replaced_without_a_tra
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_scale_out_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::Out);
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_scale_in_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::OutAndIn);
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_scale_in_that_is_taken_back_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::InTakenBack);
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_roll_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::Roll);
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn an_operator_that_dies_at_any_write_while_pods_get_other_resources_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::Resize);
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_replacement_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::Replace);
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn an_operator_that_dies_at_any_write_while_volumes_grow_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::Grow);
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_pause_in_its_life_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::Suspend);
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_move_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::Move);
 }

@@ -236,7 +236,6 @@ fn edits_and_losses_in_any_order_break_no_rule_and_come_to_what_is_wanted() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn more_edits_and_losses_break_no_rule_and_come_to_what_is_wanted() {
     run_lives(LIVES / 4..LIVES);
 }

@@ -70,7 +70,6 @@ fn a_backup_holds_all_databases_or_one_and_a_running_cluster_takes_one_with_its_
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn the_restore_of_a_database_resumes_after_a_failure_and_after_kills() {
     run(async {
         let cluster = Cluster::with(Default::default(), 1, 8).await;
@@ -109,7 +108,6 @@ fn the_restore_of_a_database_resumes_after_a_failure_and_after_kills() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_database_that_was_dropped_by_mistake_is_recovered_while_another_takes_writes() {
     run(async {
         let (source, folder) = (recording(3).await, tempfile::tempdir().unwrap());
@@ -151,7 +149,6 @@ fn a_database_that_was_dropped_by_mistake_is_recovered_while_another_takes_write
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_follower_creates_fills_and_drops_the_databases_of_its_source() {
     run(async {
         let source = recording(1).await;

@@ -103,7 +103,6 @@ async fn assert_refuses_writes(cluster: &Cluster, member: u64, words: &str) {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_follower_keeps_up_through_crashes_and_schema_changes_and_takes_no_writes() {
     run(async {
         let source = recording(3).await;
@@ -157,7 +156,6 @@ fn a_follower_keeps_up_through_crashes_and_schema_changes_and_takes_no_writes() 
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn readers_of_a_follower_see_a_transaction_of_many_pages_whole_or_not_at_all() {
     run(async {
         let pair = Pair::new(recording(1).await, 1).await;
@@ -177,7 +175,6 @@ fn readers_of_a_follower_see_a_transaction_of_many_pages_whole_or_not_at_all() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_transaction_that_takes_longer_than_a_request_is_applied() {
     run(async {
         let pair = Pair::new(recording(1).await, 1).await;

@@ -34,7 +34,6 @@ async fn halted_backup(cluster: &Cluster, folder: &Path) -> Child {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_backup_under_a_writer_a_crash_and_moves_is_restored_into_more_members_and_other_partitions() {
     run(async {
         let (mut source, folder) = (Cluster::with(Pace::default(), 3, 6).await, tempfile::tempdir().unwrap());
@@ -130,7 +129,6 @@ fn a_backup_that_was_killed_goes_on_with_its_snapshot_unless_that_is_gone() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_restore_that_meets_damage_keeps_the_cluster_closed_and_goes_on_behind_a_crash_of_all_members() {
     simulate(async {
         let (source, folder) = (

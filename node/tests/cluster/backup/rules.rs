@@ -130,7 +130,6 @@ fn a_switchover_builds_the_constraints_while_the_source_still_takes_writes() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_failover_builds_the_constraints_before_the_first_write() {
     run(async {
         let pair = pair_before_a_long_build().await;

@@ -14,7 +14,6 @@ use super::{command, done, fill, graph, lines, refused};
 const STORE: &str = "s3://backups/graphs/one";
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_bucket_that_is_full_fails_or_is_slow_costs_no_backup() {
     let Some(program) = program() else { return };
     run(async {

@@ -141,13 +141,11 @@ async fn replay_under_faults(rounds: u64) {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn the_changes_equal_the_graph_under_crashes_moves_and_index_builds() {
     simulate(replay_under_faults(3));
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn the_changes_equal_the_graph_under_many_crashes() {
     simulate(replay_under_faults(15));
 }

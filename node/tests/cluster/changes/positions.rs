@@ -33,7 +33,6 @@ fn refusal(bolt: &mut Bolt, from: &str) -> (String, String) {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_consumer_that_polls_in_batches_goes_on_from_inside_a_transaction_of_ten_thousand_changes() {
     simulate(async {
         let cluster = recording(1).await;
@@ -132,7 +131,6 @@ async fn becomes_too_old(bolt: &mut Bolt, from: &str) {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn changes_outlive_the_history_and_go_after_their_retention_or_when_a_disk_is_full() {
     simulate(async {
         let cluster = recording(1).await;

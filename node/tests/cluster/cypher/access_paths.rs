@@ -93,7 +93,6 @@ fn numbered(statement: &str, number: usize) -> String {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn access_paths_give_what_scans_give_at_every_snapshot_beside_a_writer() {
     simulate(async {
         let (cluster, members) = cluster_with_users().await;

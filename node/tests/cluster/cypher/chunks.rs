@@ -163,7 +163,6 @@ fn random_changes(first: Graph, random: &mut StdRng) -> (Vec<String>, Vec<Graph>
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn random_statements_on_chunked_lists_beside_a_writer_give_what_nested_loops_give() {
     simulate(async {
         let (cluster, without_replicas) = four_members().await;

@@ -174,7 +174,6 @@ fn a_follower_gets_its_read_indexes_together_with_a_timestamp() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn writers_that_follow_the_routing_table_hardly_ask_another_member() {
     simulate(async {
         let (cluster, writers) = loaded_cluster(16).await;
@@ -205,7 +204,6 @@ fn a_node_that_is_older_than_its_constraint_costs_no_refresh() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_grown_cluster_needs_no_more_requests_than_one_that_was_founded_so() {
     simulate(async {
         let requests = async |founding_partitions: u32| {

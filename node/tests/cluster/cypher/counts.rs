@@ -51,7 +51,6 @@ fn kept_counts_equal_scans_at_every_snapshot_beside_writers() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_slot_with_more_edges_than_are_kept_is_counted_and_the_small_label_is_scanned() {
     run(async {
         let cluster = Cluster::of(1).await;

@@ -25,13 +25,11 @@ fn random_statements_give_what_nested_loops_give_while_partitions_move() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn random_statements_give_the_same_with_a_tiny_node_cache() {
     compare_while_partitions_move(8 << 10);
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn random_statements_give_the_same_without_a_node_cache() {
     compare_while_partitions_move(0);
 }

@@ -65,7 +65,6 @@ fn rules_are_created_refused_and_dropped_in_the_words_of_neo4j() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn an_index_that_is_built_beside_writers_and_across_a_crash_of_its_builder_is_complete() {
     simulate(async {
         let mut cluster = Cluster::of(3).await;
@@ -249,7 +248,6 @@ fn typed_requests_and_loads_keep_indexes_and_search_by_them() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn hundreds_of_indexes_are_created_one_after_the_other_and_each_is_kept() {
     run(async {
         let cluster = Cluster::of(1).await;

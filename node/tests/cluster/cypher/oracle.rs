@@ -17,33 +17,13 @@ use crate::neo4j::Neo4j;
 
 const RANDOM_GRAPHS: u64 = 40;
 const CHANGES_PER_GRAPH: usize = 14;
-const CASES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/cases");
-/// These files cover the language itself. The others cover functions, procedures and search, and take minutes.
-const CORE_FILES: [&str; 9] = [
-    "clauses",
-    "comparison",
-    "functions-aggregation",
-    "ordering",
-    "paths",
-    "scopes",
-    "syntax",
-    "transactions",
-    "updates",
-];
+const VERSION_OF_2026: &str = "2026.08.1";
 const CASES_OF_2026: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/cases-2026");
 const IMPORT_DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/oracle/import");
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn the_cases_give_the_recorded_answers_of_neo4j() {
     check_on_a_new_cluster(None);
-}
-
-#[test]
-fn the_core_cases_give_the_recorded_answers_of_neo4j() {
-    for name in CORE_FILES {
-        check_on_a_new_cluster(Some(&Path::new(CASES).join(name).with_extension("cypher")));
-    }
 }
 
 #[test]
@@ -53,12 +33,23 @@ fn the_cases_of_cypher_25_give_the_recorded_answers_of_neo4j_2026() {
 
 #[test]
 #[ignore = "starts Neo4j"]
-fn a_running_neo4j_2026_gives_the_recorded_answers_and_agrees_on_random_statements() {
+fn a_running_neo4j_gives_the_recorded_answers() {
     let directory = tempfile::tempdir().unwrap();
-    let Some(neo4j) = Neo4j::start("2026.08.1", &directory.path().join("neo4j")) else {
+    if let Some(neo4j) = Neo4j::start_as_oracle(&directory.path().join("neo4j-5")) {
+        oracle("verify", neo4j.bolt, None);
+    }
+    if let Some(neo4j) = Neo4j::start(VERSION_OF_2026, &directory.path().join("neo4j-2026")) {
+        oracle("verify", neo4j.bolt, Some(Path::new(CASES_OF_2026)));
+    }
+}
+
+#[test]
+#[ignore = "starts Neo4j"]
+fn random_statements_give_the_answers_of_neo4j_2026() {
+    let directory = tempfile::tempdir().unwrap();
+    let Some(neo4j) = Neo4j::start(VERSION_OF_2026, &directory.path().join("neo4j")) else {
         return;
     };
-    oracle("verify", neo4j.bolt, Some(Path::new(CASES_OF_2026)));
     let cases = directory.path().join("random.cypher");
     fs::write(&cases, random_cases(random_pair_of_cypher_25)).unwrap();
     oracle("record", neo4j.bolt, Some(&cases));
@@ -68,12 +59,11 @@ fn a_running_neo4j_2026_gives_the_recorded_answers_and_agrees_on_random_statemen
 
 #[test]
 #[ignore = "starts Neo4j"]
-fn a_running_neo4j_gives_the_recorded_answers_and_agrees_on_random_statements() {
+fn random_statements_give_the_answers_of_neo4j_5() {
     let directory = tempfile::tempdir().unwrap();
     let Some(neo4j) = Neo4j::start_as_oracle(&directory.path().join("neo4j")) else {
         return;
     };
-    oracle("verify", neo4j.bolt, None);
     let cases = directory.path().join("random.cypher");
     fs::write(&cases, random_cases(random_pair)).unwrap();
     oracle("record", neo4j.bolt, Some(&cases));

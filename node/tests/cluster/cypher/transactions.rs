@@ -151,7 +151,6 @@ fn single_statements_that_conflict_are_repeated_by_their_member() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_large_transaction_spreads_over_the_partitions_and_is_what_the_typed_api_sees() {
     run(async {
         let cluster = Cluster::of(3).await;

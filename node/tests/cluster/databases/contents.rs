@@ -15,7 +15,6 @@ use crate::splits::scale;
 const GRAPHS: [(&str, u32); 3] = [("neo4j", 30), ("shop", 40), ("bank", 50)];
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn databases_with_equal_names_of_labels_and_indexes_stay_apart_through_writes_splits_and_restarts() {
     run(async {
         // With four members, each reads some partitions from another one.

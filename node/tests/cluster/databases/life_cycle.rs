@@ -60,7 +60,6 @@ fn the_commands_create_list_and_drop_databases_and_refuse_mistakes() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_drop_ends_open_transactions_and_its_deletion_survives_the_leader() {
     run(async {
         let mut cluster = Cluster::of(3).await;

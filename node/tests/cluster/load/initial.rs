@@ -43,7 +43,6 @@ async fn cypher(cluster: &Cluster, statement: &'static str) -> String {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_first_load_that_was_killed_resumes_without_its_files_and_gives_the_graph_of_an_ordinary_one() {
     run(async {
         let (cluster, folder, elsewhere) = (Cluster::of(3).await, files(), files());

@@ -196,7 +196,6 @@ fn every_value_and_index_is_moved_and_later_differences_are_found() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_migration_survives_kills_of_the_command_and_of_a_member() {
     for is_written in [false, true] {
         run(async {

@@ -46,7 +46,6 @@ async fn filled(members: u64, partitions: u32) -> (Cluster, Bolt) {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn indexes_searches_and_the_past_give_the_same_answers_after_two_doublings() {
     simulate(async {
         let (cluster, mut bolt) = filled(3, 3).await;
@@ -203,7 +202,6 @@ fn wrong_counts_and_a_full_disk_are_refused_with_the_reason() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn one_member_grows_to_five_with_three_copies_and_sixteen_partitions_under_a_writer() {
     simulate(async {
         let mut cluster = Cluster::with(Pace::default(), 1, 2).await;

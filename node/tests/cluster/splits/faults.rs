@@ -127,7 +127,6 @@ impl Stepped {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn the_leader_dies_between_every_two_steps_and_nothing_is_lost() {
     simulate(async {
         let mut split = Stepped::new(3).await;
@@ -262,7 +261,6 @@ fn a_split_whose_founder_is_away_says_so_and_is_cancelled() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn a_full_disk_and_a_drain_cancel_a_split_which_then_begins_again() {
     simulate(async {
         let split = Stepped::new(4).await;

@@ -373,13 +373,11 @@ fn compare_through_faults_and_a_restore(seed: u64, rounds: u64) {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn searches_equal_the_naive_evaluator_through_a_crash_moves_and_a_restore() {
     compare_through_faults_and_a_restore(0, 15);
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn searches_equal_the_naive_evaluator_through_many_crashes_and_moves() {
     // Each history has to end within the time limit of one test, also on a busy machine.
     for seed in 1..=10 {
@@ -388,7 +386,6 @@ fn searches_equal_the_naive_evaluator_through_many_crashes_and_moves() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn searches_equal_the_naive_evaluator_while_old_versions_are_collected() {
     run(async {
         let cluster = cluster_with_indexes(Pace::default(), 1, 1).await;
@@ -402,7 +399,6 @@ fn searches_equal_the_naive_evaluator_while_old_versions_are_collected() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn searches_are_right_if_their_indexes_do_not_fit_into_the_cache() {
     run(async {
         let pace = Pace {

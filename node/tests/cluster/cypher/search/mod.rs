@@ -44,7 +44,6 @@ fn the_examples_of_the_manual_give_what_it_shows() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn codes_find_the_nearest_vectors_of_more_rows_than_one_request_builds() {
     with_clients(1, |bolt, _| {
         let vector =
@@ -98,7 +97,6 @@ fn codes_find_the_nearest_vectors_of_more_rows_than_one_request_builds() {
 }
 
 #[test]
-#[ignore = "takes long: make soak runs it"]
 fn the_options_of_an_index_find_neighbours_that_one_bit_cannot_tell_apart() {
     with_clients(1, |bolt, _| {
         // The centre lies between two distant clusters, so all vectors of one cluster have nearly the same direction.

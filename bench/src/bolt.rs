@@ -9,23 +9,12 @@ use kotoba_terminal::bolt::{Connection, PULL, RUN, map};
 
 pub struct Bolt {
     connection: Connection,
-    /// The last field of each `RUN`, which holds the consistency level if one was chosen.
-    options: Value,
 }
 
 impl Bolt {
     pub async fn connect(address: &str) -> Result<Self> {
-        Bolt::connect_at_level(address, None).await
-    }
-
-    /// Connects with a consistency level for all statements. Only KotobaDB has such levels.
-    pub async fn connect_at_level(address: &str, level: Option<&str>) -> Result<Self> {
         let connection = Connection::open(address, &Credentials::default(), "kotoba-bench").await?;
-        let options = match level {
-            Some(level) => map([("tx_metadata", map([("kotoba.consistency", level.into())]))]),
-            None => map([]),
-        };
-        Ok(Bolt { connection, options })
+        Ok(Bolt { connection })
     }
 
     /// Runs a statement with one parameter, and returns the last row that is a single integer.
@@ -39,9 +28,25 @@ impl Bolt {
 
     /// Runs a statement with one parameter, and returns its rows. After a failure, the connection takes no further statement.
     pub async fn rows(&mut self, text: &str, name: &str, parameter: Value) -> Result<Vec<Vec<Cell>>> {
-        let run = [text.into(), map([(name, parameter)]), self.options.clone()];
+        self.run([text.into(), map([(name, parameter)]), map([])]).await
+    }
+
+    /// Does the same in a transaction that only reads, at a consistency level. Only KotobaDB has such levels.
+    pub async fn read_at_level(
+        &mut self,
+        level: &str,
+        text: &str,
+        name: &str,
+        parameter: Value,
+    ) -> Result<Vec<Vec<Cell>>> {
+        let metadata = map([("kotoba.consistency", level.into())]);
+        let options = map([("mode", "r".into()), ("tx_metadata", metadata)]);
+        self.run([text.into(), map([(name, parameter)]), options]).await
+    }
+
+    async fn run(&mut self, fields: [Value; 3]) -> Result<Vec<Vec<Cell>>> {
         // Like a driver, the client sends both requests before it waits, so that a statement takes one round trip.
-        self.connection.send(RUN, &run).await?;
+        self.connection.send(RUN, &fields).await?;
         self.connection.send(PULL, &[map([("n", Value::Integer(-1))])]).await?;
         let mut rows = Vec::new();
         let mut unanswered = 2;

@@ -18,6 +18,10 @@ pub struct Conditions {
     pub machine: String,
     /// This is the first line of `kotoba --version`, followed by the commit if that is known.
     pub kotoba: String,
+    /// This is the Cargo profile of that binary, if it is known.
+    pub profile: Option<String>,
+    /// This is the version of Neo4j, if the part was compared with Neo4j.
+    pub neo4j: Option<String>,
     /// Each other database that was installed has the first line of its `--version` here.
     pub peers: Vec<String>,
     pub rounds: u32,
@@ -29,7 +33,7 @@ pub struct Conditions {
     pub stolen_percent: u64,
 }
 
-/// Returns the conditions that all parts of a run share. The caller fills in the stolen time of each part.
+/// Returns the conditions that all parts of a run share. The caller fills in the profile, and what differs by part.
 pub fn describe(settings: &Settings) -> Result<Conditions> {
     let programs = &settings.programs;
     let etcd = programs
@@ -40,6 +44,8 @@ pub fn describe(settings: &Settings) -> Result<Conditions> {
     Ok(Conditions {
         machine: machine()?,
         kotoba: version(&programs.kotoba, "--version")?,
+        profile: None,
+        neo4j: None,
         peers: etcd.into_iter().collect(),
         rounds: settings.rounds,
         seconds: settings.duration.as_secs(),

@@ -6,7 +6,6 @@ mod bars;
 mod bolt;
 mod bulk;
 mod cell;
-mod certificates;
 mod changes;
 mod creates;
 mod delay;
@@ -40,7 +39,7 @@ mod table;
 mod workload;
 mod writers;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
@@ -52,6 +51,8 @@ use crate::operation::Operation;
 use crate::part::Part;
 use crate::settings::{Programs, Settings, SizeArgs};
 
+const COMMITTED_RESULTS: &str = "bench";
+
 #[derive(Parser, Debug)]
 #[command(
     name = "kotoba-bench",
@@ -61,12 +62,15 @@ struct Args {
     /// Measure nothing, and write RESULTS.md again from the stored results
     #[arg(long)]
     page_only: bool,
-    /// The binary `kotoba`, a release build
+    /// The binary `kotoba`
     #[arg(long, default_value = "bin/kotoba")]
     kotoba: PathBuf,
     /// The commit from which that binary was built; the results record it
     #[arg(long)]
     commit: Option<String>,
+    /// The Cargo profile with which that binary was built; the results record it
+    #[arg(long)]
+    profile: Option<String>,
     /// The binary `etcd`; without it only KotobaDB is measured
     #[arg(long)]
     etcd: Option<PathBuf>,
@@ -77,7 +81,7 @@ struct Args {
     #[arg(long, default_value = "target/bench")]
     data_dir: PathBuf,
     /// The parts to measure; RESULTS.md keeps the stored results of the others
-    #[arg(long, value_delimiter = ',', value_enum, default_values_t = Part::ALL)]
+    #[arg(long, value_delimiter = ',', value_enum, default_values_t = Part::DEFAULT)]
     only: Vec<Part>,
     /// How many times each measurement is repeated
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=20))]
@@ -99,7 +103,7 @@ struct Args {
     /// Where RESULTS.md goes
     #[arg(
         long,
-        default_value = "bench",
+        default_value = COMMITTED_RESULTS,
         default_value_if("delay_ms", IsPresent, "target/delayed")
     )]
     results: PathBuf,
@@ -126,6 +130,12 @@ async fn run(args: Args) -> Result<()> {
     if args.page_only {
         return results::write_page(&args.results, &args.plots);
     }
+    for part in &args.only {
+        ensure!(
+            !Part::CHECKS.contains(part) || args.results != Path::new(COMMITTED_RESULTS),
+            "the part {part} is not on the committed page: name another folder with --results"
+        );
+    }
     let settings = Settings {
         programs: Programs {
             kotoba: args.kotoba,
@@ -138,12 +148,12 @@ async fn run(args: Args) -> Result<()> {
         delay: Duration::from_millis(args.delay_ms.unwrap_or(0)),
         clients: args.clients,
         operations: args.operations,
-        certificates: None,
         cluster_id: "bench",
         sizes: args.sizes.sizes(),
     };
     std::fs::create_dir_all(&settings.data_dir).context("making the data folder")?;
     let mut conditions = machine::describe(&settings)?;
+    conditions.profile = args.profile;
     if let Some(commit) = args.commit {
         conditions.kotoba += &format!(" ({commit})");
     }
@@ -155,6 +165,9 @@ async fn run(args: Args) -> Result<()> {
         match part.measure(&settings).await {
             Ok(mut report) => {
                 report.conditions = conditions.clone();
+                if settings.programs.neo4j.is_some() {
+                    report.conditions.neo4j = part.neo4j_version().map(str::to_owned);
+                }
                 report.conditions.stolen_percent = Processors::now()?.stolen_percent_since(processors);
                 results::write(&args.results, &args.plots, part, &report)?;
                 missed.extend(report.missed_requirements);

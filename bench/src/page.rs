@@ -7,7 +7,7 @@ use crate::goals::Goal;
 use crate::report::Report;
 use crate::results::Reports;
 use crate::table::number;
-use crate::{headlines, plot};
+use crate::{headlines, neo4j, plot};
 
 pub const GOALS_HEAD: &str = "| section | figure | goal | measured | result |\n|---|---|--:|--:|---|\n";
 
@@ -32,7 +32,8 @@ The length of a sample applies to the sections in which clients run for a fixed 
 Stolen CPU is the share of the wanted processor time that the host gave to other virtual machines. A high share makes
 the figures of that section less reliable.
 
-A section describes the build that the table names for it. Later builds can be faster or slower.
+A section describes the build that the table names for it. Later builds can be faster or slower. The profile
+`release` is that of the published binaries, and any other profile is less optimised.
 ";
 
 /// Returns the page. `plots` is the path from the folder of the page to the folder of the plots.
@@ -48,9 +49,22 @@ pub fn text(reports: &Reports, plots: &str) -> String {
         }
     }
     for report in reports.iter() {
-        page.push_str(&format!("\n## {}\n\n{}\n", report.title, report.text.trim_end()));
+        page.push_str(&format!("\n## {}\n\n", report.title));
+        if let Some(version) = other_neo4j(report) {
+            page.push_str(&format!(
+                "**This section was measured against Neo4j {version}, not {}.**\n\n",
+                neo4j::VERSION
+            ));
+        }
+        page.push_str(&format!("{}\n", report.text.trim_end()));
     }
     page.replace(plot::FOLDER, plots)
+}
+
+/// Returns the version of Neo4j in a report if it differs from the version with which the page compares.
+fn other_neo4j(report: &Report) -> Option<&str> {
+    let version = report.conditions.neo4j.as_deref();
+    version.filter(|version| *version != neo4j::VERSION)
 }
 
 /// Names each distinct machine once, followed by the sections that were measured on it.
@@ -78,14 +92,16 @@ fn conditions(reports: &Reports) -> String {
                 versions.join(" and ")
             ));
         }
-        text.push_str("\n| section | build | rounds | length of a sample, s | added delay, ms | stolen CPU, % |\n");
-        text.push_str("|---|---|--:|--:|--:|--:|\n");
+        text.push_str("\n| section | build | profile | Neo4j | rounds | length of a sample, s | added delay, ms | stolen CPU, % |\n");
+        text.push_str("|---|---|---|---|--:|--:|--:|--:|\n");
         for report in measured_there {
             let conditions = &report.conditions;
             text.push_str(&format!(
-                "| {} | {} | {} | {} | {} | {} |\n",
+                "| {} | {} | {} | {} | {} | {} | {} | {} |\n",
                 link(report),
                 conditions.kotoba,
+                conditions.profile.as_deref().unwrap_or("not recorded"),
+                conditions.neo4j.as_deref().unwrap_or("-"),
                 conditions.rounds,
                 conditions.seconds,
                 conditions.delay_ms,
@@ -102,8 +118,11 @@ pub fn goal_row(report: &Report, goal: &Goal) -> String {
         Some(value) => (number(value), verdict(goal, value)),
         None => ("-".to_owned(), "not measured".to_owned()),
     };
+    // The version is named only in the goals that depend on it.
+    let version = other_neo4j(report).filter(|_| goal.what.contains("Neo4j") || goal.what.contains("GDS"));
+    let label = version.map(|version| format!(" (Neo4j {version})")).unwrap_or_default();
     format!(
-        "| {} | {} | {} | {measured} | {verdict} |\n",
+        "| {} | {}{label} | {} | {measured} | {verdict} |\n",
         link(report),
         goal.what,
         goal.bound
@@ -148,6 +167,36 @@ mod tests {
         assert!(page.contains("\n## Failover\n\nMembers are killed.\n"));
         assert!(page.contains("| [Failover](#failover) | gap | ≤ 1.5 | - | not measured |"));
         assert!(page.contains("| [Greedy neighbours](#greedy-neighbours) | gap | ≤ 1.5 | 1.25 | reached |"));
+    }
+
+    #[test]
+    fn figures_of_another_version_of_neo4j_are_labelled() {
+        let page_with = |version: &str| {
+            let mut report =
+                report("Search", "2 cores", None).goal("time, relative to Neo4j", Bound::AtMost(1.0), None);
+            report.conditions.neo4j = Some(version.to_owned());
+            text(&Reports(vec![(Part::Search, report)]), ".")
+        };
+        let other = page_with("5.26");
+        assert!(other.contains("## Search\n\n**This section was measured against Neo4j 5.26, not "));
+        assert!(other.contains("| time, relative to Neo4j (Neo4j 5.26) |"));
+        assert!(other.contains("| gap |"));
+        let usual = page_with(neo4j::VERSION);
+        assert!(usual.contains("## Search\n\nMembers are killed."));
+        assert!(usual.contains("| time, relative to Neo4j |"));
+    }
+
+    #[test]
+    fn the_conditions_name_the_profile_of_the_database() {
+        let mut tuned = report("Idle", "2 cores", None);
+        tuned.conditions.profile = Some("tuning".to_owned());
+        let reports = Reports(vec![
+            (Part::Failover, report("Failover", "2 cores", None)),
+            (Part::Idle, tuned),
+        ]);
+        let page = text(&reports, ".");
+        assert!(page.contains("| [Idle](#idle) |  | tuning |"));
+        assert!(page.contains("| [Failover](#failover) |  | not recorded |"));
     }
 
     #[test]

@@ -6,8 +6,8 @@ use clap::ValueEnum;
 use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
-    algorithms, backups, bulk, changes, creates, failover, idle, neighbours, recovery, regions, search, splits, stream,
-    workload, writers,
+    algorithms, backups, bulk, changes, creates, failover, idle, neighbours, neo4j, recovery, regions, search, splits,
+    stream, workload, writers,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -44,9 +44,9 @@ pub enum Part {
     Idle,
     /// How soon a member with much data serves again after a kill
     Recovery,
-    /// Loading a large graph and deleting a tenth of it while other clients work
+    /// A check of the soak: loading a large graph and deleting a tenth of it while other clients work
     Bulk,
-    /// Latency of an ordinary client while greedy clients run
+    /// A check of the soak: the latency of an ordinary client while greedy clients run
     Neighbours,
     /// A backup with and without a writer, and its restore into a larger cluster
     Backups,
@@ -55,8 +55,8 @@ pub enum Part {
 }
 
 impl Part {
-    /// The page has its sections in this order.
-    pub const ALL: [Part; 20] = [
+    /// These parts are measured by default. The page has its sections in this order.
+    pub const DEFAULT: [Part; 18] = [
         Part::Workload,
         Part::Writes,
         Part::Members,
@@ -73,11 +73,35 @@ impl Part {
         Part::Splits,
         Part::Idle,
         Part::Recovery,
-        Part::Bulk,
-        Part::Neighbours,
         Part::Backups,
         Part::Stream,
     ];
+
+    /// The soak runs these parts for their requirements. Their figures are not committed.
+    pub const CHECKS: [Part; 2] = [Part::Bulk, Part::Neighbours];
+
+    /// Returns the version of Neo4j with which the part compares KotobaDB, if it uses Neo4j.
+    pub fn neo4j_version(self) -> Option<&'static str> {
+        match self {
+            Part::Workload | Part::Writes | Part::FirstLoad | Part::BeyondMemory | Part::Search | Part::Writers => {
+                Some(neo4j::VERSION)
+            }
+            Part::Algorithms => Some(algorithms::NEO4J_VERSION),
+            Part::Members
+            | Part::Copies
+            | Part::Creates
+            | Part::Failover
+            | Part::Regions
+            | Part::Changes
+            | Part::Splits
+            | Part::Idle
+            | Part::Recovery
+            | Part::Bulk
+            | Part::Neighbours
+            | Part::Backups
+            | Part::Stream => None,
+        }
+    }
 
     pub async fn measure(self, settings: &Settings) -> Result<Report> {
         match self {

@@ -46,16 +46,7 @@ impl Process {
 
     /// As Kubernetes ends a pod: it may do what it has to do first.
     pub fn terminate(&self) -> Result<()> {
-        self.signal(Signal::TERM)
-    }
-
-    /// For programs that wait for their clients when they are terminated.
-    pub fn quit(&self) -> Result<()> {
-        self.signal(Signal::QUIT)
-    }
-
-    fn signal(&self, signal: Signal) -> Result<()> {
-        kill_process(Pid::from_child(&self.child), signal).context("asking a member to end")
+        kill_process(Pid::from_child(&self.child), Signal::TERM).context("asking a member to end")
     }
 
     pub fn has_ended(&mut self) -> Result<bool> {
@@ -74,18 +65,9 @@ impl Process {
         &self.folder
     }
 
-    /// Processor time until now, with that of the processes that it has started.
+    /// Returns the processor time that the process has used.
     pub fn cpu(&self) -> Result<Duration> {
-        let own = ticks_of(&self.read("stat")?).context("/proc/PID/stat has another form")?;
-        let children = self.read(&format!("task/{}/children", self.child.id()));
-        // One that has ended meanwhile counts for nothing.
-        let of_child = |id: &str| ticks_of(&std::fs::read_to_string(format!("/proc/{id}/stat")).ok()?);
-        let ticks = own
-            + children
-                .unwrap_or_default()
-                .split_whitespace()
-                .filter_map(of_child)
-                .sum::<u64>();
+        let ticks = ticks_of(&self.read("stat")?).context("/proc/PID/stat has another form")?;
         Ok(Duration::from_secs_f64(
             ticks as f64 / rustix::param::clock_ticks_per_second() as f64,
         ))

@@ -44,6 +44,11 @@ impl Report {
     pub fn table(mut self, table: &Table) -> Self {
         self.text.push('\n');
         self.text.push_str(&table.text());
+        self.samples_of(table)
+    }
+
+    /// Stores the samples of a table without showing it on the page.
+    pub fn samples_of(mut self, table: &Table) -> Self {
         self.samples.extend(table.json());
         self
     }

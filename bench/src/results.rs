@@ -44,7 +44,7 @@ impl Reports {
     /// Reads the reports that are stored for the page in `folder`.
     pub fn read(folder: &Path) -> Result<Self> {
         let mut reports = Vec::new();
-        for part in Part::ALL {
+        for part in Part::DEFAULT.into_iter().chain(Part::CHECKS) {
             let path = file(folder, part);
             match std::fs::read(&path) {
                 Ok(text) => {
@@ -94,6 +94,8 @@ fn relative_path(from: &Path, to: &Path) -> Result<String> {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use super::*;
     use crate::goals::Bound;
 
@@ -117,6 +119,27 @@ mod tests {
     }
 
     #[test]
+    fn the_committed_results_are_those_of_the_default_parts() {
+        let stored = std::fs::read_dir(bench().join(STORED)).unwrap();
+        let stored = BTreeSet::from_iter(stored.map(|entry| entry.unwrap().path()));
+        assert_eq!(stored, Part::DEFAULT.map(|part| file(bench(), part)).into());
+    }
+
+    #[test]
+    fn the_checks_of_the_soak_get_a_page_in_their_own_folder() {
+        let folder = tempfile::tempdir().unwrap();
+        write(
+            folder.path(),
+            folder.path(),
+            Part::Bulk,
+            &report("A large graph", Some(1.0)),
+        )
+        .unwrap();
+        let written = std::fs::read_to_string(folder.path().join(PAGE)).unwrap();
+        assert!(written.contains("\n## A large graph\n"));
+    }
+
+    #[test]
     fn every_plot_on_the_committed_page_exists() {
         let committed = std::fs::read_to_string(bench().join(PAGE)).unwrap();
         for image in committed.lines().filter(|line| line.starts_with("![")) {
@@ -130,11 +153,11 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let write = |part, report: Report| write(folder.path(), folder.path(), part, &report).unwrap();
         write(Part::Failover, report("Failover", Some(1.0)));
-        write(Part::Traversal, report("Traversal", Some(2.0)));
+        write(Part::Creates, report("Operations", Some(2.0)));
         write(Part::Failover, report("Failover", Some(f64::NAN)));
         let written = std::fs::read_to_string(folder.path().join(PAGE)).unwrap();
         let expected = Reports(vec![
-            (Part::Traversal, report("Traversal", Some(2.0))),
+            (Part::Creates, report("Operations", Some(2.0))),
             (Part::Failover, report("Failover", None)),
         ]);
         assert_eq!(written, page::text(&expected, "."));

@@ -29,8 +29,6 @@ pub struct Settings {
     pub clients: Vec<u16>,
     pub operations: Vec<Operation>,
     pub sizes: Sizes,
-    /// With them members and clients speak TLS.
-    pub certificates: Option<crate::certificates::Certificates>,
     /// A follower needs an id that differs from that of its source.
     pub cluster_id: &'static str,
 }

@@ -13,6 +13,9 @@ use crate::report::Report;
 use crate::settings::Settings;
 use crate::table::Table;
 
+/// The Graph Data Science library 2.13 runs only in this version of Neo4j.
+pub const NEO4J_VERSION: &str = "5.26";
+
 /// Each kind of work has its goal, as a ratio to the library's time.
 const WORK: [(&str, f64); 10] = [
     ("projection", 1.0),

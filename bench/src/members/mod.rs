@@ -10,16 +10,14 @@ use std::process::Stdio;
 use std::time::Instant;
 
 use anyhow::{Context, Result, bail, ensure};
-use kotoba_proto::cluster::AccessCalls;
-use kotoba_proto::v1::{GetStatusResponse, Role, SetPolicyRequest, SetUserRequest};
-use kotoba_proto::{Credentials, KotobaCluster, Options};
+use kotoba_proto::v1::GetStatusResponse;
+use kotoba_proto::{KotobaCluster, Options};
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::process::Command;
 use tokio::time::{Duration, sleep, timeout};
 
-use crate::certificates::{Certificates, PASSWORD, USER};
 use crate::delay::delayed;
 use crate::machine::disk_bytes;
 use crate::process::{Process, free_ports};
@@ -31,7 +29,6 @@ const ASK_EVERY: Duration = Duration::from_millis(20);
 const ASK_WHETHER_WELL_EVERY: Duration = Duration::from_millis(100);
 /// In a member's folder.
 const STATE: &str = "data/replicas";
-const LOG: &str = "data/log";
 const PROBE_LIMIT: Duration = Duration::from_secs(1);
 
 pub struct Members {
@@ -41,7 +38,6 @@ pub struct Members {
     program: PathBuf,
     /// Of `kotoba serve`, besides its addresses.
     flags: Vec<String>,
-    credentials: Credentials,
     cluster_id: &'static str,
     /// Members that ever were.
     started: usize,
@@ -104,17 +100,11 @@ impl Members {
         settings: &Settings,
         count: usize,
         partitions: u32,
-        mut flags: Vec<String>,
+        flags: Vec<String>,
         has_bolt: bool,
     ) -> Result<Self> {
         let folder = TempDir::new_in(&settings.data_dir).context("making a folder for the members")?;
-        let certificates = settings.certificates.as_ref();
-        flags.extend(certificates.map(|certificates| format!("--tls-dir={}", certificates.folder.display())));
         let mut members = Members {
-            credentials: certificates
-                .map(Certificates::credentials)
-                .transpose()?
-                .unwrap_or_default(),
             processes: Vec::new(),
             ports: Vec::new(),
             program: settings.programs.kotoba.clone(),
@@ -135,26 +125,7 @@ impl Members {
         }
         members.found(partitions).await?;
         members.wait_until_well().await?;
-        if certificates.is_some() {
-            members.ask_for_logins().await?;
-        }
         Ok(members)
-    }
-
-    async fn ask_for_logins(&self) -> Result<()> {
-        let calls = AccessCalls(self.cluster(0, Options::default())?);
-        let user = SetUserRequest {
-            name: USER.to_owned(),
-            role: Role::Admin.into(),
-            password: Some(PASSWORD.to_owned()),
-            source: String::new(),
-        };
-        calls.set_user(user).await?;
-        let policy = SetPolicyRequest {
-            anonymous: Role::None.into(),
-            ..SetPolicyRequest::default()
-        };
-        Ok(calls.set_policy(policy).await?)
     }
 
     fn start_one(&mut self, ports: Ports, peers: &[Ports]) -> Result<()> {
@@ -217,8 +188,7 @@ impl Members {
         let mut addresses = self.addresses();
         let members = addresses.len();
         addresses.rotate_left(number % members);
-        KotobaCluster::connect_as(&addresses.join(","), options, self.credentials.clone())
-            .context("addressing the members")
+        KotobaCluster::connect_with(&addresses.join(","), options).context("addressing the members")
     }
 
     /// A client that knows only one member.
@@ -247,13 +217,7 @@ impl Members {
         disk_bytes(self.processes[number].folder())
     }
 
-    /// Of that its log.
-    pub fn log_bytes(&self, number: usize) -> Result<u64> {
-        disk_bytes(&self.processes[number].folder().join(LOG))
-    }
-
-    /// Of that the state of its replicas. Nearly all that is neither this nor the log is the ballast, which is given up when
-    /// the disk is full.
+    /// Returns the disk space of the state of a member's replicas, without its log and its ballast.
     pub fn state_bytes(&self, number: usize) -> Result<u64> {
         disk_bytes(&self.processes[number].folder().join(STATE))
     }

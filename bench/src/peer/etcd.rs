@@ -6,7 +6,6 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
-use kotoba_proto::tls::{self, Connector};
 use rand::Rng;
 use tempfile::TempDir;
 use tokio::time::{Duration, sleep};
@@ -17,7 +16,6 @@ use self::api::kv_client::KvClient;
 use self::api::maintenance_client::MaintenanceClient;
 use self::api::{PutRequest, RangeRequest, RequestOp, StatusRequest, TxnRequest, request_op};
 use super::{MEMBERS, READY_LIMIT};
-use crate::certificates::Certificates;
 use crate::delay::delayed;
 use crate::operation::{BATCH, LOADED, Operation, VALUE_BYTES, value};
 use crate::process::{Process, free_ports};
@@ -36,7 +34,6 @@ pub struct Cluster {
     pub processes: Vec<Process>,
     _folder: TempDir,
     urls: Vec<String>,
-    connector: Connector,
     leader: usize,
     /// The next new key, over all clients.
     next: std::sync::Arc<AtomicU64>,
@@ -50,8 +47,7 @@ impl Cluster {
         for port in ports.as_flattened_mut() {
             *port = delayed(*port, settings.delay)?;
         }
-        let certificates = settings.certificates.as_ref();
-        let url = |port: u16| format!("{}://127.0.0.1:{port}", certificates.map_or("http", |_| "https"));
+        let url = |port: u16| format!("http://127.0.0.1:{port}");
         let named: Vec<String> = ports
             .iter()
             .enumerate()
@@ -73,19 +69,13 @@ impl Cluster {
                 ("initial-cluster", &named.join(",")),
                 ("log-level", "error"),
             ];
-            let mut args: Vec<String> = flags.iter().map(|(flag, value)| format!("--{flag}={value}")).collect();
-            args.extend(certificates.map(flags_for_tls).transpose()?.into_iter().flatten());
+            let args: Vec<String> = flags.iter().map(|(flag, value)| format!("--{flag}={value}")).collect();
             processes.push(Process::start(program, &args, &own)?);
         }
-        let client = certificates.map(|certificates| tls::Client::new(Some(&certificates.ca), None));
         let mut cluster = Cluster {
-            connector: Connector::new(client.transpose()?, certificates.is_some()),
             processes,
             _folder: folder,
-            urls: ports
-                .iter()
-                .map(|[_, client]| format!("http://127.0.0.1:{client}"))
-                .collect(),
+            urls: ports.iter().map(|[_, client]| url(*client)).collect(),
             leader: 0,
             next: std::sync::Arc::default(),
         };
@@ -98,7 +88,7 @@ impl Cluster {
         let begin = Instant::now();
         loop {
             for (number, url) in self.urls.iter().enumerate() {
-                if is_leader(url, &self.connector).await.unwrap_or(false) {
+                if is_leader(url).await.unwrap_or(false) {
                     return Ok(number);
                 }
             }
@@ -108,7 +98,7 @@ impl Cluster {
     }
 
     async fn load(&self) -> Result<()> {
-        let mut client = connect(&self.urls[self.leader], &self.connector).await?;
+        let mut client = connect(&self.urls[self.leader]).await?;
         for from in (0..LOADED).step_by(usize::try_from(BATCH)?) {
             client.txn(puts(from)).await?;
         }
@@ -125,7 +115,7 @@ impl Cluster {
                     self.leader
                 }
             };
-            clients.push(connect(&self.urls[member], &self.connector).await?);
+            clients.push(connect(&self.urls[member]).await?);
         }
         Ok(Client {
             operation,
@@ -135,31 +125,13 @@ impl Cluster {
     }
 }
 
-/// With HTTP on a port of its own etcd keeps its faster gRPC server under TLS.
-fn flags_for_tls(certificates: &Certificates) -> Result<[String; 4]> {
-    let (folder, [http]) = (certificates.folder.display(), free_ports()?);
-    Ok([
-        format!("--cert-file={folder}/tls.crt"),
-        format!("--key-file={folder}/tls.key"),
-        format!("--listen-client-http-urls=https://127.0.0.1:{http}"),
-        "--peer-auto-tls".to_owned(),
-    ])
-}
-
-async fn connect(url: &str, connector: &Connector) -> Result<KvClient<Channel>> {
+async fn connect(url: &str) -> Result<KvClient<Channel>> {
     let endpoint = Endpoint::from_shared(url.to_owned())?;
-    Ok(KvClient::new(
-        endpoint
-            .connect_with_connector(connector.clone())
-            .await
-            .context("connecting to etcd")?,
-    ))
+    Ok(KvClient::new(endpoint.connect().await.context("connecting to etcd")?))
 }
 
-async fn is_leader(url: &str, connector: &Connector) -> Result<bool> {
-    let channel = Endpoint::from_shared(url.to_owned())?
-        .connect_with_connector(connector.clone())
-        .await?;
+async fn is_leader(url: &str) -> Result<bool> {
+    let channel = Endpoint::from_shared(url.to_owned())?.connect().await?;
     let status = MaintenanceClient::new(channel)
         .status(StatusRequest {})
         .await?

@@ -42,7 +42,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         return Ok(Report::new(TITLE, "This part was skipped, because it needs Neo4j."));
     };
     let about = format!(
-        "One member with {PARTITIONS} partitions and Neo4j 5.26 Community each hold {} rows, and have their default settings. \
+        "One member with {PARTITIONS} partitions and Neo4j Community each hold {} rows, and have their default settings. \
          One client asks {QUESTIONS} questions for the best {NEIGHBOURS} rows. A time is the mean over the questions, and the \
          median of the rounds. The first answer is timed from the statement that creates the index over the loaded rows. The \
          writer replaces 100 indexed values a second.",

@@ -100,7 +100,7 @@ impl DataSet {
         Ok(database.best_time(&scan, &self.questions[0]).await? * 1e6 / self.rows as f64)
     }
 
-    /// Returns the seconds to the first answer. Neo4j 5.26 has no filters.
+    /// Returns the seconds to the first answer. Only KotobaDB is measured with a filter.
     pub async fn create_index(&self, database: &mut Database, has_filter: bool) -> Result<f64> {
         let (label, dimensions) = (&self.label, self.vectors.dimensions);
         let with = if has_filter { "WITH [n.tenant]" } else { "" };

@@ -22,7 +22,7 @@ const STATEMENTS: &str = "^(?!large|grid|LDBC)";
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let Some(script) = &settings.programs.neo4j else {
-        let reason = "This part was skipped, because Neo4j needs Java 17 and Maven.";
+        let reason = "This part was skipped, because Neo4j needs Java 21 and Maven.";
         return Ok(Report::new(TITLE, reason));
     };
     let [Ok(member_limit), Ok(neo4j_limit)] = ["member", "neo4j"].map(|name| MemoryLimit::new(name, LIMIT_MIB)) else {

@@ -58,9 +58,9 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
 async fn measure_capacities(settings: &Settings, layouts: &[Layout<'_>]) -> Result<Table> {
     for (_, cluster, level) in layouts {
         for address in cluster.bolt_addresses()? {
-            let mut bolt = Bolt::connect_at_level(&address, Some(level)).await?;
+            let mut bolt = Bolt::connect(&address).await?;
             for statement in WARM_UP {
-                bolt.rows(statement, "user", 0.into()).await?;
+                bolt.read_at_level(level, statement, "user", 0.into()).await?;
             }
         }
     }

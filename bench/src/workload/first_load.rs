@@ -18,7 +18,7 @@ const READS: &str = "^(?!write|fresh|large|grid|LDBC)";
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let Some(script) = &settings.programs.neo4j else {
-        let reason = "This part was skipped, because Neo4j needs Java 17 and Maven.";
+        let reason = "This part was skipped, because Neo4j needs Java 21 and Maven.";
         return Ok(Report::new(TITLE, reason));
     };
     let home = TempDir::new_in(&settings.data_dir)?;

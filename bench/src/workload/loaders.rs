@@ -5,7 +5,6 @@ use std::process::Stdio;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use tokio::process::Command;
 use tokio::time::sleep;
 
 use super::python;
@@ -72,8 +71,7 @@ async fn final_state_bytes(member: &Members) -> Result<u64> {
 }
 
 pub async fn load_neo4j(script: &Path, home: &Path, file_options: &[String]) -> Result<(Process, Figures)> {
-    let mut command = Command::new(script);
-    command.arg(home.canonicalize()?).args([NEO4J_IP, "1g"]);
+    let mut command = neo4j::admin(script, home)?;
     command.args(["database", "import", "full", "neo4j", "--id-type=integer"]);
     command.arg("--max-off-heap-memory=2g");
     command.arg(format!("--report-file={}", home.join("import.report").display()));

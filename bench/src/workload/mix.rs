@@ -63,6 +63,8 @@ const STATEMENTS: [(u32, &str); 5] = [
 
 pub struct Mix {
     load: Load,
+    /// This is the consistency level of the short reads, if one was chosen. Writes are always Strong.
+    level: Option<&'static str>,
     /// Each connection comes with its address.
     connections: Vec<(String, Mutex<Bolt>)>,
     users: i64,
@@ -80,18 +82,16 @@ impl Mix {
         Mix::connect_at_level(addresses, load, None).await
     }
 
-    pub async fn connect_at_level(addresses: &[String], load: Load, level: Option<&str>) -> Result<Arc<Self>> {
+    pub async fn connect_at_level(addresses: &[String], load: Load, level: Option<&'static str>) -> Result<Arc<Self>> {
         let mut connections = Vec::new();
         for address in addresses.iter().cycle().take(load.clients.into()) {
-            connections.push((
-                address.clone(),
-                Mutex::new(Bolt::connect_at_level(address, level).await?),
-            ));
+            connections.push((address.clone(), Mutex::new(Bolt::connect(address).await?)));
         }
         let count = "MATCH (:User) RETURN count(*)";
         let users = connections[0].1.get_mut().statement(count, "user", 0.into()).await?;
         Ok(Arc::new(Mix {
             load,
+            level,
             connections,
             users: users.unwrap_or_default(),
             sent: AtomicU64::new(0),
@@ -148,8 +148,15 @@ impl Work for Mix {
         self.sent.fetch_add(1, Ordering::Relaxed);
         let (address, connection) = &self.connections[client];
         let mut connection = connection.lock().await;
+        let level = self
+            .level
+            .filter(|_| SHORT_READS.statements.iter().any(|(_, read)| read == text));
         for _ in 0..ATTEMPTS {
-            match connection.statement(text, name, value.into()).await {
+            let answer = match level {
+                Some(level) => connection.read_at_level(level, text, name, value.into()).await,
+                None => connection.rows(text, name, value.into()).await,
+            };
+            match answer {
                 // Neo4j leaves it to the client to repeat a statement. A connection takes no further statement after a failure.
                 Err(error) if error.to_string().contains("DeadlockDetected") => {
                     *connection = Bolt::connect(address).await.map_err(|error| error.to_string())?;

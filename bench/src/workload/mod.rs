@@ -29,7 +29,7 @@ use crate::table::Table;
 const TITLE: &str = "Cypher beside Neo4j";
 const GENERATOR: &str = "bench/workload/generate.py";
 /// So many of the first goals are repeated among the headlines.
-pub const HEADLINE_GOALS: usize = 5;
+pub const HEADLINE_GOALS: usize = 6;
 const NAMES: [&str; 3] = ["Neo4j", "one member", "three members"];
 /// Neo4j reaches its rate only after so many samples.
 const WARM_UP_SAMPLES: u32 = 4;
@@ -47,7 +47,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     let scale = settings.sizes.workload_percent as f64 / 100.0;
     python(&[GENERATOR, &files, "--scale", &scale.to_string()]).await?;
 
-    let neo4j_process = [neo4j::start_newest(script, home.path()).await?];
+    let neo4j_process = [neo4j::start_with_2_gib(script, home.path()).await?];
     let neo4j = format!("{NEO4J_IP}:7687");
     let load_neo4j = async { python(&["bench/src/workload/load.py", &ldbc_folder(), &files, &neo4j]).await };
     let (_, one) = tokio::try_join!(load_neo4j, loaded_members(settings, 1, Vec::new(), &files))?;
@@ -114,7 +114,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
 }
 
 fn report(scale: f64, [quiet, alone, busy, hard]: [&Timings; 4], rates: &Table) -> Report {
-    let [neo4j_rate, own_rate, _] = NAMES.map(|name| rates.value(name, mix::CLIENTS.into(), mix::RATE));
+    let [neo4j_rate, rate_of_one, rate_of_three] = NAMES.map(|name| rates.value(name, mix::CLIENTS.into(), mix::RATE));
     let ldbc = if Path::new(&ldbc_folder()).join("answers").exists() {
         "They also hold the mini data set of LDBC SNB. These are not LDBC Benchmark Results."
     } else {
@@ -134,12 +134,15 @@ fn report(scale: f64, [quiet, alone, busy, hard]: [&Timings; 4], rates: &Table) 
         let median = quiet.median_ratio(database);
         format!("On {name}, the median statement has a ratio of {median:.2}, and the worst read is `{worst}` with {ratio:.2}.")
     });
-    let texts = "`statements.toml` and `shapes.toml` in `bench/workload` have the texts.";
+    let texts = "`statements.toml` and `shapes.toml` in `bench/workload` have the texts, and `results/workload.json` has the \
+                 time of each statement. That file also has the classes `grid` and `large`, whose statements need a good plan or \
+                 much memory. They are not part of the means, and `bench/src/workload/measure.py` has their texts.";
     let worst_read = |database| Some(quiet.worst_read(database)?.1);
     Report::new(TITLE, &about)
         .table(&quiet.classes())
         .heading("Statements", &format!("{texts} {}", extremes.join(" ")))
-        .table(&quiet.statements())
+        .samples_of(&quiet.statements())
+        .samples_of(&hard.statements())
         .heading(
             "Outside a transaction",
             "Each read commits by itself, in one round trip.",
@@ -150,11 +153,6 @@ fn report(scale: f64, [quiet, alone, busy, hard]: [&Timings; 4], rates: &Table) 
             "Another client updates a user every 5 ms on each cluster, but not on Neo4j.",
         )
         .table(&busy.classes())
-        .heading(
-            "Hard statements",
-            "These need much memory or a good plan. `bench/src/workload/measure.py` has their texts.",
-        )
-        .table(&hard.statements())
         .heading("Many clients", mix::ABOUT)
         .table(rates)
         .goal(
@@ -180,7 +178,12 @@ fn report(scale: f64, [quiet, alone, busy, hard]: [&Timings; 4], rates: &Table) 
         .goal(
             "rate of 32 clients with 10 % writes on one member, relative to Neo4j",
             AtLeast(1.0),
-            own_rate.zip(neo4j_rate).map(|(own, other)| own / other),
+            rate_of_one.zip(neo4j_rate).map(|(own, other)| own / other),
+        )
+        .goal(
+            "rate of 32 clients with 10 % writes on three members, relative to Neo4j",
+            AtLeast(1.0),
+            rate_of_three.zip(neo4j_rate).map(|(own, other)| own / other),
         )
         .goal(
             "worst statement of the class `access` on one member, relative to Neo4j",

@@ -114,16 +114,6 @@ impl Timings {
         geometric_mean(Vec::from_iter(long.map(|(own, other)| own / other)).into_iter())
     }
 
-    /// Returns the name of each statement, its runs in a round, and its time on the first database.
-    pub fn of_first_database(&self) -> impl Iterator<Item = (String, u64, f64)> {
-        self.0.iter().flat_map(|(class, statements)| {
-            let row = move |(name, statement): (&String, &Statement)| {
-                (format!("{class}: {name}"), statement.runs, statement.time(0))
-            };
-            statements.iter().map(row)
-        })
-    }
-
     pub fn slowest(&self, class: &str, database: usize) -> Option<f64> {
         self.0
             .get(class)?

@@ -109,7 +109,7 @@ impl<'a> Database<'a> {
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let home = TempDir::new_in(&settings.data_dir)?;
     let neo4j = match &settings.programs.neo4j {
-        Some(script) => Some([neo4j::start_newest(script, home.path()).await?]),
+        Some(script) => Some([neo4j::start_with_2_gib(script, home.path()).await?]),
         None => None,
     };
     let mut databases = Vec::new();

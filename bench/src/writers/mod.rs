@@ -29,7 +29,6 @@ const WARM_UP: Duration = Duration::from_secs(15);
 const RATE: &str = "commits/s";
 const WAIT: &str = "longest wait s";
 const FAILURES: &str = "failures";
-const NEO4J_RATE: &str = "Neo4j commits/s";
 const OURS: &str = "KotobaDB";
 const PLAIN: &str = "failures among 100 increments in plain transactions";
 const LARGE: &str = "seconds of a SET on 2,000 nodes beside small updates";
@@ -48,7 +47,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
                 RATE,
                 WAIT,
                 FAILURES,
-                NEO4J_RATE,
+                "Neo4j commits/s",
                 "Neo4j longest wait s",
                 "Neo4j failures",
             ],
@@ -67,10 +66,11 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     for _ in 0..settings.rounds {
         round(settings, &mut tables).await?;
     }
-    let about = "Three members with the defaults and one Neo4j 5.26 take turns. The clients are threads of one Python \
+    let about = "Three members with the defaults and one Neo4j take turns. The clients are threads of one Python \
         process with Neo4j's driver and its default retries, connected to the member that takes the writes. A failure is an error that \
         reaches the application, or a client that has not finished 40 s after the end. An import merges 50 new people \
-        and their 5 cities in each transaction. `bench/src/writers/workloads.py` has all statements.";
+        and their 5 cities in each transaction. `bench/src/writers/workloads.py` has all statements. The goals \
+        for the rates of imports are in the section Writes beside Neo4j.";
     let report = Report::new("Competing writers", about)
         .table(&tables.contended)
         .table(&tables.single)
@@ -163,16 +163,6 @@ impl Tables {
             )
             .goal(PLAIN, AtMost(2.0), self.single.value(PLAIN, 4, OURS))
             .goal(LARGE, AtMost(3.0), large.reduce(f64::max));
-        for import in IMPORTS {
-            let ratio = cases(&[import])
-                .filter_map(|case| Some(value(case, RATE)? / value(case, NEO4J_RATE)?))
-                .reduce(f64::min);
-            report = report.goal(
-                &format!("rate of the parallel {import}, relative to Neo4j"),
-                AtLeast(0.5),
-                ratio,
-            );
-        }
         for clause in CLAUSES {
             let time = |column| self.batches.value(clause, BULK_NODES, column);
             let ratio = time("batches s")

@@ -8,10 +8,12 @@ use kotoba_proto::cluster::{Options, Search};
 use kotoba_proto::v1::value::Kind;
 use kotoba_proto::v1::{
     Direction, Edge, FindEdges, FindNodes, GetHistoryResponse, Node, OrderBy, PropertyFilter, Row, ShortestPath,
-    Traverse, Value, property_filter, row,
+    Traverse, Value, cell, property_filter, row,
 };
 use kotoba_proto::{ContentId, KotobaCluster};
 
+use crate::making::MEMBERS;
+use crate::stored::client_of_database;
 use crate::story::{Story, numbered, receipt_of};
 
 /// Asks for everything that the story tells of, as of each of its chapters.
@@ -52,7 +54,38 @@ pub async fn answers(client: &KotobaCluster, story: &Story) -> String {
         let outcomes = outcomes.into_iter().map(|made| format!("{} {}", made.id, made.cid));
         section(&mut text, &format!("numbered request {sequence}, sent again"), outcomes);
     }
+    if let Some(database) = &story.database {
+        let graph = whole_graph(&client_of_database(MEMBERS, database)).await;
+        section(&mut text, &format!("database {database}"), graph);
+        for statement in [
+            "SHOW DATABASES YIELD name RETURN DISTINCT name".to_owned(),
+            "SHOW ROLE clerk PRIVILEGES AS COMMANDS".to_owned(),
+            format!("USE {database} MATCH (p:Product) WHERE p.name CONTAINS 'a 1' RETURN p.name"),
+        ] {
+            section(&mut text, &statement, first_column(client, &statement).await);
+        }
+    }
     text
+}
+
+/// Returns a line for each node and each edge.
+pub async fn whole_graph(client: &KotobaCluster) -> BTreeSet<String> {
+    let nodes = client.fetch_rows(find_nodes("", [])).await.unwrap();
+    let edges = client.fetch_rows(find_edges("")).await.unwrap();
+    nodes.into_iter().chain(edges).map(row_text).collect()
+}
+
+async fn first_column(client: &KotobaCluster, statement: &str) -> Vec<String> {
+    let mut records = client.run(statement, Properties::new()).await.unwrap();
+    let mut lines = Vec::new();
+    while let Some(cells) = records.next().await.unwrap() {
+        let Some(cell::Kind::Value(value)) = &cells[0].kind else {
+            panic!("{statement} returns {cells:?}");
+        };
+        lines.push(value_text(value));
+    }
+    lines.sort();
+    lines
 }
 
 fn section(text: &mut String, name: &str, lines: impl IntoIterator<Item = String>) {

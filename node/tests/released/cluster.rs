@@ -2,9 +2,11 @@
 
 use std::path::Path;
 
+use futures::future::join_all;
 use kotoba_harness::member::{Member, Ports, found, program};
 use kotoba_harness::wait::{ensure, until};
-use kotoba_proto::KotobaCluster;
+use kotoba_proto::cluster::BackupCalls;
+use kotoba_proto::{Credentials, KotobaCluster, Options};
 use serde_json::Value;
 use tempfile::TempDir;
 use tokio::process::Command;
@@ -12,11 +14,15 @@ use tokio::process::Command;
 use crate::releases::this_build;
 
 pub const MEMBERS: usize = 3;
+const ADMIN: &str = "chief";
+const ADMIN_PASSWORD: &str = "the password of the admin";
 
 pub struct Cluster {
     pub ports: Vec<Ports>,
     /// The members are told each other's addresses, unless `kotoba bootstrap` founds the cluster.
     has_peers: bool,
+    /// Commands and clients log in as the admin.
+    requires_login: bool,
     directories: Vec<TempDir>,
     members: Vec<Option<Member>>,
 }
@@ -49,6 +55,7 @@ impl Cluster {
         Cluster {
             ports: (0..MEMBERS).map(|_| Ports::free()).collect(),
             has_peers,
+            requires_login: false,
             directories: (0..MEMBERS).map(|_| tempfile::tempdir().unwrap()).collect(),
             members: Vec::new(),
         }
@@ -72,6 +79,37 @@ impl Cluster {
         healthy(&self.client()).await;
     }
 
+    /// Ends all members in order, and only then starts another build on their disks.
+    pub async fn replace_all(&mut self, build: &Path) {
+        join_all(self.members.drain(..).flatten().map(Member::stop)).await;
+        self.members = (0..MEMBERS).map(|at| Some(self.start(at, build))).collect();
+        for at in 0..MEMBERS {
+            self.member(at).ready().await;
+        }
+        healthy(&self.client()).await;
+        self.assert_version(build).await;
+    }
+
+    /// Checks that each member reports the version of this build.
+    pub async fn assert_version(&self, build: &Path) {
+        let said = program(build).arg("--version").output().unwrap();
+        let version = String::from_utf8(said.stdout).unwrap().replace("kotoba ", "");
+        for at in 0..MEMBERS {
+            let status = self.client_of(at, self.credentials()).get_status().await;
+            assert_eq!(status.unwrap().version, version.trim());
+        }
+    }
+
+    /// Creates an admin, and takes all rights from anonymous clients, so that roles are enforced.
+    pub async fn require_login(&mut self) {
+        let script = format!(
+            "CREATE USER {ADMIN} SET PASSWORD '{ADMIN_PASSWORD}' CHANGE NOT REQUIRED; GRANT ROLE admin TO {ADMIN}"
+        );
+        self.rows(&script).await.unwrap();
+        self.requires_login = true;
+        self.ask(&this_build(), &["access", "--anonymous", "none"]).await;
+    }
+
     /// As [`Cluster::replace`] with a build that does not start on that disk; gives what it says.
     pub async fn refused(&mut self, at: usize, build: &Path) -> String {
         self.members[at].take().unwrap().stop().await;
@@ -87,6 +125,9 @@ impl Cluster {
             .env("KOTOBA_CLUSTER", self.addresses())
             .args(arguments)
             .kill_on_drop(true);
+        if self.requires_login {
+            command.env("KOTOBA_USER", ADMIN).env("KOTOBA_PASSWORD", ADMIN_PASSWORD);
+        }
         command
     }
 
@@ -116,7 +157,25 @@ impl Cluster {
     }
 
     pub fn client(&self) -> KotobaCluster {
-        KotobaCluster::connect(&self.addresses()).unwrap()
+        self.client_as(self.credentials())
+    }
+
+    pub fn client_as(&self, credentials: Credentials) -> KotobaCluster {
+        KotobaCluster::connect_as(&self.addresses(), Options::default(), credentials).unwrap()
+    }
+
+    /// Returns a client that knows only one member.
+    pub fn client_of(&self, at: usize, credentials: Credentials) -> KotobaCluster {
+        KotobaCluster::connect_as(&self.ports[at].client.to_string(), Options::default(), credentials).unwrap()
+    }
+
+    /// Returns credentials that have all rights.
+    pub fn credentials(&self) -> Credentials {
+        if self.requires_login {
+            Credentials::default().with_password(ADMIN, ADMIN_PASSWORD)
+        } else {
+            Credentials::default()
+        }
     }
 }
 
@@ -124,6 +183,16 @@ pub async fn healthy(client: &KotobaCluster) {
     until("a healthy cluster", || async {
         let health = client.check_health().await.map_err(|error| error.to_string())?;
         ensure(health.is_healthy, || health.findings.join("; "))
+    })
+    .await;
+}
+
+/// Waits until the cluster has at least format level 3, and all its state files hold blocks.
+pub async fn has_blocks(client: &KotobaCluster) {
+    until("state files of blocks", || async {
+        let checked = BackupCalls(client.clone()).check_restore().await;
+        let checked = checked.map_err(|error| error.to_string())?;
+        ensure(checked.has_blocks, || format!("{checked:?}"))
     })
     .await;
 }

@@ -5,17 +5,17 @@ use std::path::Path;
 use kotoba_harness::graph::{edges, find_edges, find_nodes, get_nodes, nodes};
 use kotoba_harness::member::{Member, program};
 use kotoba_harness::wait::run;
-use kotoba_proto::KotobaCluster;
 use kotoba_proto::v1::{Node, Value};
+use kotoba_proto::{KotobaCluster, Options};
 use tempfile::TempDir;
 
-use crate::answers::answers;
+use crate::answers::{answers, whole_graph};
 use crate::archive::unpack;
 use crate::cluster::healthy;
 use crate::lists::releases;
 use crate::making::MEMBERS;
 use crate::releases::{folder, text, this_build};
-use crate::stored::{Addresses, client, replayed, start};
+use crate::stored::{Addresses, client, client_of_database, in_database, replayed, start};
 use crate::story::{Pair, Story};
 
 /// The data directories as the killed members left them.
@@ -95,6 +95,12 @@ fn the_disks_of_released_builds_are_backed_up_and_restored_as_the_graph_that_the
             same(&settled(&ours).await, &settled(theirs).await);
             for pair in &story.pairs {
                 is_whole(&ours, pair).await;
+            }
+            if let Some(database) = &story.database {
+                let address = restored.ports.client.to_string();
+                let ours = KotobaCluster::connect_as(&address, Options::default(), in_database(database)).unwrap();
+                let theirs = client_of_database(MEMBERS, database);
+                assert_eq!(whole_graph(&ours).await, whole_graph(&theirs).await);
             }
             drop(running);
         }

@@ -12,7 +12,8 @@ use crate::lists::nothing_is_missing;
 use crate::releases::{folder, this_build};
 use crate::scripts::fields;
 
-pub const QUERY: &str = "/db/neo4j/query/v2";
+const QUERY: &str = "/db/neo4j/query/v2";
+const TRANSACTIONS: &str = "/db/neo4j/tx";
 const PLAIN: &str = "content-type: application/json\r\n";
 pub const TYPED: &str = "content-type: application/json\r\naccept: application/vnd.neo4j.query\r\n";
 const PAGES: [&str; 4] = ["/", "/livez", "/readyz", "/metrics"];
@@ -56,6 +57,32 @@ fn routes(address: SocketAddr) -> BTreeSet<String> {
         ask("plain", &format!("{post}/tx/{{id}}"), id, PLAIN, &write);
         ask("plain", &end, id, PLAIN, &json!({}));
         ask("ended", &end, id, PLAIN, &json!({}));
+    }
+    let values = json!({"statement": "RETURN vector([1], 1, INTEGER8) AS vector, uuid() AS id"});
+    for version in ["v1.1", "v1.2"] {
+        let headers = format!("{PLAIN}accept: application/vnd.neo4j.query.{version}\r\n");
+        ask(version, &post, "", &headers, &values);
+    }
+    ask("no database", "POST /db/missing/query/v2", "", PLAIN, &write);
+
+    ask("discovery", "GET /", "", "accept: application/json\r\n", &json!({}));
+    let statements = json!({"statements": [{
+        "statement": write["statement"],
+        "parameters": write["parameters"],
+        "includeStats": true,
+        "resultDataContents": ["row", "graph"],
+    }]});
+    let nonsense = json!({"statements": [{"statement": "nonsense"}]});
+    let nothing = json!({"statements": []});
+    let post = format!("POST {TRANSACTIONS}");
+    ask("plain", &format!("{post}/commit"), "", PLAIN, &statements);
+    ask("syntax error", &format!("{post}/commit"), "", PLAIN, &nonsense);
+    for end in [format!("{post}/{{id}}/commit"), format!("DELETE {TRANSACTIONS}/{{id}}")] {
+        let begun = ask("plain", &post, "", PLAIN, &statements);
+        let id = begun.body["commit"].as_str().unwrap().rsplit('/').nth(1).unwrap();
+        ask("plain", &format!("{post}/{{id}}"), id, PLAIN, &statements);
+        ask("plain", &end, id, PLAIN, &nothing);
+        ask("ended", &end, id, PLAIN, &nothing);
     }
     facts
 }

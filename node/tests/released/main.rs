@@ -5,7 +5,9 @@
 
 mod answers;
 mod archive;
+mod blocks;
 mod changes;
+mod clients;
 mod cluster;
 mod data;
 mod documents;
@@ -19,5 +21,8 @@ mod releases;
 mod rolling;
 mod scripts;
 mod secured;
+mod shop;
+mod stopped;
 mod stored;
 mod story;
+mod upgrade;

@@ -4,7 +4,8 @@ set -euo pipefail
 cd "$(dirname "$0")"
 [[ $# == 2 ]] || { sed -n 2p "$0" >&2; exit 2; }
 KOTOBA_RELEASE=$1 KOTOBA_RELEASE_PROGRAMS=$(realpath "$2")
-export KOTOBA_RELEASE KOTOBA_RELEASE_PROGRAMS
+KOTOBA_BINARY=$KOTOBA_RELEASE_PROGRAMS/kotoba
+export KOTOBA_RELEASE KOTOBA_RELEASE_PROGRAMS KOTOBA_BINARY
 
 rm -rf "$1/members"
 cargo test-all --test released -- --test-threads=1 --include-ignored is_made is_still_there

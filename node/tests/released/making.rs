@@ -8,7 +8,7 @@ use kotoba_harness::member::{Member, kotoba};
 use kotoba_harness::wait::{ensure, run, until};
 
 use crate::answers::answers;
-use crate::cluster::healthy;
+use crate::cluster::{has_blocks, healthy};
 use crate::lists::release_in_the_making;
 use crate::releases::{folder, this_build};
 use crate::stored::{Addresses, client, ports, replayed, start};
@@ -60,6 +60,7 @@ async fn store(build: &Path, data: &Path) -> Story {
     let members = FOUNDERS.map(|number| start(build, data, number, ""));
     found().await;
     healthy(&client(FOUNDERS)).await;
+    has_blocks(&client(FOUNDERS)).await;
     let cast = story.begin(&client(FOUNDERS)).await;
     // Ended in order, they have the first chapter in their states; the others are in the logs.
     join_all(members.map(Member::stop)).await;

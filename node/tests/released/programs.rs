@@ -18,6 +18,8 @@ mod embedding;
 mod events;
 #[path = "f78aa4f/program.rs"]
 mod program;
+#[path = "fb35b765/program.rs"]
+mod program_of_fourth_release;
 #[path = "8aa8fc0d/program.rs"]
 mod program_of_third_release;
 #[path = "f78aa4f/examples/transaction.rs"]
@@ -33,6 +35,8 @@ fn programs_that_ask_a_cluster_work_as_they_did() {
         assert_eq!(client::run(&addresses).await.unwrap(), ["Ada", "Charles"]);
         assert_eq!(transaction::run(&addresses).await.unwrap(), (70, 30));
         program_of_third_release::run(&addresses).await.unwrap();
+        let address = cluster.ports[0].client.to_string();
+        program_of_fourth_release::run(&address).await.unwrap();
     });
 }
 

@@ -6,6 +6,12 @@ use kotoba_harness::member::binary;
 
 use crate::lists::program_of;
 
+/// The commits of 0.1.0 to 0.4.0, which have the format levels 0 to 3.
+pub const FIRST: &str = "f78aa4f";
+pub const SECOND: &str = "fb0dd75";
+pub const THIRD: &str = "8aa8fc0d";
+pub const FOURTH: &str = "fb35b765";
+
 /// A folder beside this file for each release.
 pub fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released")

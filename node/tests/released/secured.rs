@@ -16,12 +16,11 @@ use tempfile::TempDir;
 use tokio::net::TcpSocket;
 
 use crate::archive::unpack;
-use crate::http::{QUERY, TYPED};
-use crate::releases::{folder, text, this_build};
+use crate::http::TYPED;
+use crate::releases::{FOURTH, SECOND, THIRD, folder, text, this_build};
 use crate::stored::Addresses;
 
-const SECOND_RELEASE: &str = "fb0dd75";
-const THIRD_RELEASE: &str = "8aa8fc0d";
+const DEFAULT_DATABASE: &str = "neo4j";
 /// The second release omitted the seconds of these times in the Query API. `corrected.txt` records the correction.
 const CORRECTED_TIMES: [(&str, &str); 3] = [
     ("1928-01-01T00:00Z", "1928-01-01T00:00:00Z"),
@@ -44,6 +43,10 @@ struct Question {
     of: Vec<String>,
     cypher: Option<String>,
     command: Option<Vec<String>>,
+    /// The database of the statement, unless it is the default one.
+    database: Option<String>,
+    /// The user who sends the statement, unless it is the admin.
+    user: Option<Login>,
     answer: Value,
 }
 
@@ -69,12 +72,17 @@ struct Session<'a> {
 
 #[test]
 fn secured_members_of_the_second_release_answer_and_admit_as_they_did() {
-    members_answer_and_admit(SECOND_RELEASE);
+    members_answer_and_admit(SECOND);
 }
 
 #[test]
 fn split_members_of_the_third_release_answer_search_and_admit_as_they_did() {
-    members_answer_and_admit(THIRD_RELEASE);
+    members_answer_and_admit(THIRD);
+}
+
+#[test]
+fn members_of_the_fourth_release_answer_from_blocks_and_keep_their_databases_and_roles() {
+    members_answer_and_admit(FOURTH);
 }
 
 fn members_answer_and_admit(release: &str) {
@@ -127,22 +135,32 @@ fn members_answer_and_admit(release: &str) {
 
 #[test]
 fn the_backup_of_the_second_release_is_restored() {
-    read_into_a_new_cluster(SECOND_RELEASE, "restore", "backup");
+    read_into_a_new_cluster(SECOND, "restore", "backup");
 }
 
 #[test]
 fn the_export_of_the_second_release_is_loaded() {
-    read_into_a_new_cluster(SECOND_RELEASE, "load", "export");
+    read_into_a_new_cluster(SECOND, "load", "export");
 }
 
 #[test]
 fn the_backup_of_the_third_release_is_restored() {
-    read_into_a_new_cluster(THIRD_RELEASE, "restore", "backup");
+    read_into_a_new_cluster(THIRD, "restore", "backup");
 }
 
 #[test]
 fn the_export_of_the_third_release_is_loaded() {
-    read_into_a_new_cluster(THIRD_RELEASE, "load", "export");
+    read_into_a_new_cluster(THIRD, "load", "export");
+}
+
+#[test]
+fn the_backup_of_the_fourth_release_is_restored() {
+    read_into_a_new_cluster(FOURTH, "restore", "backup");
+}
+
+#[test]
+fn the_export_of_the_fourth_release_is_loaded() {
+    read_into_a_new_cluster(FOURTH, "load", "export");
 }
 
 fn read_into_a_new_cluster(release: &str, command: &str, source: &str) {
@@ -224,12 +242,17 @@ impl Session<'_> {
         assert!(questions.len() > 90, "only {} questions", questions.len());
         for question in questions {
             if let Some(statement) = &question.cypher {
-                let body = self.cypher(statement).body;
+                let session = Session {
+                    member: self.member,
+                    login: question.user.or_else(|| self.login.clone()),
+                };
+                let database = question.database.as_deref().unwrap_or(DEFAULT_DATABASE);
+                let body = session.cypher_in(database, statement).body;
                 let found = match body["errors"].get(0) {
                     Some(error) => json!({"error": error["code"]}),
                     None => body["data"].clone(),
                 };
-                assert_eq!(found, with_corrected_times(&question.answer), "{statement}");
+                assert_eq!(found, with_corrected_times(&question.answer), "{database}: {statement}");
             } else {
                 let arguments = question.command.unwrap();
                 let mut found = self.command(&arguments).unwrap();
@@ -242,13 +265,18 @@ impl Session<'_> {
     }
 
     fn cypher(&self, statement: &str) -> Answer {
+        self.cypher_in(DEFAULT_DATABASE, statement)
+    }
+
+    fn cypher_in(&self, database: &str, statement: &str) -> Answer {
         let mut headers = TYPED.to_owned();
         if let Some(Login(name, password)) = &self.login {
             let secret = BASE64.encode(format!("{name}:{password}").as_bytes());
             headers.push_str(&format!("authorization: Basic {secret}\r\n"));
         }
         let body = json!({"statement": statement}).to_string();
-        send(self.member.ports.http, &format!("POST {QUERY}"), &headers, &body)
+        let line = format!("POST /db/{database}/query/v2");
+        send(self.member.ports.http, &line, &headers, &body)
     }
 
     /// Returns the rows that a command prints as JSON, or its messages if it fails.

@@ -8,8 +8,10 @@ use std::time::{Duration, Instant};
 
 use kotoba_harness::member::{Member, Ports, program};
 use kotoba_harness::wait::{ensure, until};
-use kotoba_proto::KotobaCluster;
+use kotoba_proto::{Credentials, KotobaCluster, Options};
 use redb::{ReadableDatabase, ReadableTable, TableDefinition};
+
+use crate::blocks;
 
 /// Below the ports that the system gives to connections, and on addresses of loopback that no other test uses.
 const PEER_PORT: u16 = 7600;
@@ -18,6 +20,8 @@ const HISTORY_RETENTION_S: &str = "31000000";
 /// In the store of a partition what begins so is an intent, in that of the meta group a move.
 const INTENT: u8 = 3;
 const MOVE: u8 = b'v';
+/// A state file of this format holds blocks instead of single pairs.
+const FORMAT_OF_BLOCKS: [u8; 1] = [4];
 
 /// The addresses of the kept members are those of one test at a time, on the whole machine.
 pub struct Addresses {
@@ -68,11 +72,27 @@ fn directory(data: &Path, number: u8) -> PathBuf {
 
 /// A client that knows some members.
 pub fn client(numbers: impl IntoIterator<Item = u8>) -> KotobaCluster {
+    client_as(numbers, Credentials::default())
+}
+
+/// A client of another database than the default one. It keeps the types of vectors and UUIDs.
+pub fn client_of_database(numbers: impl IntoIterator<Item = u8>, database: &str) -> KotobaCluster {
+    client_as(numbers, in_database(database))
+}
+
+pub fn in_database(database: &str) -> Credentials {
+    Credentials::default()
+        .with_database(database)
+        .unwrap()
+        .with_tagged_values()
+}
+
+fn client_as(numbers: impl IntoIterator<Item = u8>, credentials: Credentials) -> KotobaCluster {
     let addresses: Vec<String> = numbers
         .into_iter()
         .map(|number| ports(number).client.to_string())
         .collect();
-    KotobaCluster::connect(&addresses.join(",")).unwrap()
+    KotobaCluster::connect_as(&addresses.join(","), Options::default(), credentials).unwrap()
 }
 
 /// Opens a member's directory while no other member runs, so that nothing can be added to its logs: it applies what it knows to be
@@ -109,20 +129,32 @@ fn state_text(member: u8, replica: &Path) -> String {
     let applied = raft.get("applied").unwrap();
     let applied = applied.map(|applied| applied.value().to_vec()).unwrap_or_default();
     let special = if name.starts_with("0-") { MOVE } else { INTENT };
-    let (mut pairs, mut open, mut hash) = (0, 0, blake3::Hasher::new());
-    for pair in read.open_table(KEYS).unwrap().iter().unwrap() {
-        let (key, value) = pair.unwrap();
-        for bytes in [key.value(), value.value()] {
-            hash.update(&bytes.len().to_be_bytes());
-            hash.update(bytes);
+    let has_blocks = raft.get("format").unwrap().unwrap().value() == FORMAT_OF_BLOCKS;
+    let mut pairs = Vec::new();
+    for row in read.open_table(KEYS).unwrap().iter().unwrap() {
+        let (key, value) = row.unwrap();
+        if has_blocks {
+            pairs.extend(blocks::pairs(value.value()));
+            assert_eq!(
+                pairs.last().unwrap().0,
+                key.value(),
+                "a block is stored under its last key"
+            );
+        } else {
+            pairs.push((key.value().to_vec(), value.value().to_vec()));
         }
-        pairs += 1;
-        open += u64::from(key.value().first() == Some(&special));
     }
+    let mut hash = blake3::Hasher::new();
+    for bytes in pairs.iter().flat_map(|(key, value)| [key, value]) {
+        hash.update(&bytes.len().to_be_bytes());
+        hash.update(bytes);
+    }
+    let open = pairs.iter().filter(|(key, _)| key.first() == Some(&special)).count();
     let applied: String = applied.iter().map(|byte| format!("{byte:02x}")).collect();
     let what = if special == MOVE { "moves" } else { "intents" };
     format!(
-        "member {member} replica {name}: applied {applied}, {pairs} pairs, {open} {what} open, blake3 {}",
+        "member {member} replica {name}: applied {applied}, {} pairs, {open} {what} open, blake3 {}",
+        pairs.len(),
         hash.finalize().to_hex()
     )
 }

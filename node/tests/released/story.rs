@@ -12,6 +12,25 @@ use serde::{Deserialize, Serialize};
 
 const PEOPLE: usize = 24;
 const PAIRS: usize = 16;
+const DATABASE: &str = "shop";
+/// These statements put the commands and values of format level 3 into the logs.
+const DATABASES_AND_ROLES: [&str; 13] = [
+    "CREATE DATABASE shop",
+    "CREATE DATABASE former",
+    "USE former CREATE (:Product)-[:LIKE]->(:Product)",
+    "USE shop CREATE CONSTRAINT FOR (p:Product) REQUIRE p.id IS UNIQUE",
+    "USE shop CREATE TEXT INDEX FOR (p:Product) ON p.name",
+    "USE shop UNWIND range(1, 12) AS n \
+     CREATE (:Product {name: 'tea ' + toString(n), id: uuid(), embedding: vector([n, -n], 2, INTEGER8)}) \
+            -[:LIKE {embedding: vector([n / 3.0], 1, FLOAT32)}]->(:Other {ids: [uuid(), uuid()]})",
+    "USE shop MATCH (p:Product {name: 'tea 1'}) SET p.embedding = vector([0.1, 1e300], 2, FLOAT64)",
+    "CREATE ROLE clerk",
+    "GRANT ACCESS ON DATABASE shop TO clerk",
+    "GRANT ALL ON GRAPH * TO clerk",
+    "GRANT ACCESS ON DATABASE former TO clerk",
+    "DENY WRITE ON GRAPH shop TO clerk",
+    "DROP DATABASE former",
+];
 
 /// What has to be known to ask for it again.
 #[derive(Default, Serialize, Deserialize)]
@@ -21,6 +40,8 @@ pub struct Story {
     /// Requests with numbers, from 0 on.
     pub receipts: u64,
     pub pairs: Vec<Pair>,
+    /// The database beside the default one. The releases before 0.4.0 have neither databases nor roles.
+    pub database: Option<String>,
 }
 
 /// Two nodes that only ever change together, mostly in two partitions.
@@ -86,7 +107,7 @@ impl Story {
         Cast { people, knows }
     }
 
-    /// Changes, deletions, and more requests with numbers.
+    /// Changes, deletions, more requests with numbers, databases and roles.
     pub async fn go_on(&mut self, client: &KotobaCluster, cast: &Cast) {
         let Cast { people, knows } = cast;
         for round in 1..=3 {
@@ -113,6 +134,10 @@ impl Story {
         client.execute_operation(delete_node(people[5], true)).await.unwrap();
         self.send_numbered(client, 3).await;
         self.make_pairs(client).await;
+        for statement in DATABASES_AND_ROLES {
+            client.run(statement, Default::default()).await.expect(statement);
+        }
+        self.database = Some(DATABASE.to_owned());
         self.bookmarks.push(client.bookmark());
     }
 

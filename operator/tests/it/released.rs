@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use kotoba_operator::crd::KotobaClusterStatus;
-use kotoba_operator::crdgen::{self, Kind};
 use kotoba_operator::metrics::{Metrics, PassResult};
 use kotoba_operator::names::ClusterName;
 use serde_json::Value;
@@ -23,14 +22,13 @@ fn yaml(text: &str) -> Value {
 
 #[test]
 fn every_command_flag_and_variable_of_released_operators_is_still_there() {
-    let operator = program_of("kotoba-operator", env!("CARGO_BIN_EXE_kotoba-operator"));
-    let facts = of_help(|| deaf(&operator), "kotoba-operator");
+    let facts = of_help(operator, "kotoba-operator");
     nothing_is_missing(&folder(), "commands.txt", &facts);
 }
 
-/// Help prints what variables hold.
-fn deaf(program: &Path) -> Command {
-    let mut command = Command::new(program);
+/// Returns the operator's program without any variables, because its help prints their values.
+fn operator() -> Command {
+    let mut command = Command::new(program_of("kotoba-operator", env!("CARGO_BIN_EXE_kotoba-operator")));
     command.env_clear();
     command
 }
@@ -48,8 +46,10 @@ fn every_metric_of_released_operators_is_still_there() {
 }
 
 /// The names, versions, columns and fields of one custom resource.
-fn facts_of_resource(kind: Kind) -> BTreeSet<String> {
-    let resource = yaml(&crdgen::yaml(kind).unwrap());
+fn facts_of_resource(plural: &str) -> BTreeSet<String> {
+    let printed = operator().args(["crd", plural]).output().unwrap();
+    assert!(printed.status.success(), "{printed:?}");
+    let resource = yaml(str::from_utf8(&printed.stdout).unwrap());
     let mut facts = BTreeSet::new();
     let spec = &resource["spec"];
     leaves("names", &spec["names"], &mut facts);
@@ -67,13 +67,19 @@ fn facts_of_resource(kind: Kind) -> BTreeSet<String> {
 
 #[test]
 fn every_field_of_released_backups_and_schedules_is_still_there_with_its_type_and_default() {
-    nothing_is_missing(&folder(), "backup.txt", &facts_of_resource(Kind::Backup));
-    nothing_is_missing(&folder(), "schedule.txt", &facts_of_resource(Kind::Schedule));
+    nothing_is_missing(&folder(), "backup.txt", &facts_of_resource("kotobabackups"));
+    nothing_is_missing(&folder(), "schedule.txt", &facts_of_resource("kotobabackupschedules"));
+}
+
+#[test]
+fn every_field_of_released_databases_and_users_is_still_there_with_its_type_and_default() {
+    nothing_is_missing(&folder(), "database.txt", &facts_of_resource("kotobadatabases"));
+    nothing_is_missing(&folder(), "user.txt", &facts_of_resource("kotobausers"));
 }
 
 #[test]
 fn every_field_of_released_resources_is_still_there_with_its_type_and_default() {
-    let mut facts = facts_of_resource(Kind::Cluster);
+    let mut facts = facts_of_resource("kotobaclusters");
     // Where nothing is limited the operator asks for as much; written into the resource, this went above limits that people set.
     let asked = r#"{"cpu":"100m","memory":"256Mi"}"#;
     facts.insert(format!("v1alpha1.spec.resources.requests: default {asked}"));

@@ -1,0 +1,58 @@
+//! The steps that all upgrades share, whether the members are replaced one at a time or all at once.
+
+use std::path::Path;
+
+use kotoba_harness::wait::{ensure, until};
+use kotoba_state::meta::LEVEL;
+use serde_json::Value;
+
+use crate::clients::Written;
+use crate::cluster::Cluster;
+use crate::releases::this_build;
+
+/// The index on the rows of [`crate::clients`].
+pub const INDEX: &str = "CREATE INDEX numbers IF NOT EXISTS FOR (n:Row) ON (n.number)";
+
+/// Waits until all members run this build, while the cluster still has the level of its release and can be rolled back.
+pub async fn await_window(cluster: &Cluster, level: u32) {
+    let status = until_printed(cluster, "status", "state", "window".into()).await;
+    assert_eq!(status["level"], level, "{status}");
+    assert_eq!(status["can_go_back"], true, "{status}");
+}
+
+/// Finishes the upgrade, and waits until the cluster has the level of this build and has converted its state files.
+pub async fn finish(cluster: &Cluster) {
+    until_printed(cluster, "finish", "can_go_back", false.into()).await;
+    until_printed(cluster, "status", "level", LEVEL.into()).await;
+    crate::cluster::has_blocks(&cluster.client()).await;
+}
+
+/// Repeats `kotoba upgrade COMMAND` until a field of its result has a value, and returns that result.
+async fn until_printed(cluster: &Cluster, command: &str, field: &str, wanted: Value) -> Value {
+    until(&format!("{field} to be {wanted}"), || async {
+        let mut asked = cluster.command(&this_build(), &["upgrade", command, "-o", "json"]);
+        let output = asked.output().await.unwrap();
+        let printed: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+        ensure(printed[field] == wanted, || format!("{output:?}")).map(|()| printed)
+    })
+    .await
+}
+
+/// Checks that [`INDEX`] has an entry for each written row, and that all indexes of the database agree with its graph.
+pub async fn assert_indexed(cluster: &Cluster, database: &str, written: &Written) {
+    let await_indexes = format!("USE {database} CALL db.awaitIndexes()");
+    cluster.rows(&await_indexes).await.unwrap();
+    let check = ["index", "check", "--database", database, "-o", "json"];
+    let checked = cluster.ask(&this_build(), &check).await;
+    let line = checked.lines().find(|line| line.contains("\"numbers\""));
+    let index: Value = serde_json::from_str(line.expect(&checked)).unwrap();
+    assert_eq!(index["entries"], written.rows.len(), "{checked}");
+}
+
+/// Takes a backup with this build, and returns its messages.
+pub async fn back_up(cluster: &Cluster, store: &Path) -> String {
+    let arguments = ["backup", "create", "--verify", store.to_str().unwrap()];
+    let made = cluster.command(&this_build(), &arguments).output().await.unwrap();
+    assert!(made.status.success(), "{made:?}");
+    String::from_utf8_lossy(&made.stderr).into_owned()
+}

@@ -16,6 +16,7 @@ use kotoba_harness::writer::Writer;
 use kotoba_proto::cluster::ChangeCalls;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Known, ReadAt, read_at};
+use kotoba_state::meta::LEVEL;
 
 const CREATE: &str = "UNWIND range(1, 300) AS id CREATE (:Old {id: id})-[:HAS {id: id}]->(:Other)";
 const CONTENT_IDS: &str = "MATCH (n:Old)-[r]->() RETURN n.id, cid(n), cid(r) ORDER BY n.id";
@@ -40,7 +41,8 @@ async fn roll_to_this_build(cluster: &mut Cluster) {
         cluster.restart(member).await;
         cluster.ready().await;
     }
-    upgrade_says(cluster, "going back is an ordinary roll. Level 3 begins").await;
+    let window = format!("going back is an ordinary roll. Level {LEVEL} begins");
+    upgrade_says(cluster, &window).await;
     assert!(cluster.running(1).groups.unconverted_files() > 1);
 }
 

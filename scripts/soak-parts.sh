@@ -92,7 +92,7 @@ part_growth() {
 }
 
 measure() {
-  bin/kotoba-bench --rounds 1 --results "$folder" --plots "$folder" --only "$@"
+  bin/kotoba-bench --profile "${KOTOBA_PROFILE:-tuning}" --rounds 1 --results "$folder" --plots "$folder" --only "$@"
 }
 
 part_backups() {

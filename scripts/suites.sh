@@ -5,6 +5,8 @@
 # Many tests start whole clusters, so only this many programs run at a time, each with this many tests.
 parallel_programs=2
 parallel_tests=2
+# The longest programs start first.
+longest_programs='^(node:cluster|operator:it) '
 
 # compile_suites TARGET...: compiles test programs, and lists them in $records/programs. A line has the program's name, such as
 # node/cypher:it, and its path.
@@ -37,7 +39,7 @@ run_suites() {
     grep -qxF "$name" "$records/chosen" || continue
     if ((running == parallel_programs)); then wait -n; else running=$((running + 1)); fi
     run_suite "$name" "$path" &
-  done <"$records/programs"
+  done < <(grep -E "$longest_programs" "$records/programs"; grep -Ev "$longest_programs" "$records/programs")
   wait
   summarize_suites
 }

@@ -34,6 +34,8 @@ case ${1:-} in
     phase binary scripts/build.sh kotoba
     phase compile compile_suites "${all_targets[@]}"
     export KOTOBA_BINARY=$PWD/bin/kotoba
+    # These clusters mostly wait.
+    parallel_tests=3
     phase tests run_suites "$of_integration"
     phase console scripts/console.sh test
     ;;

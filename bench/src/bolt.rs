@@ -46,8 +46,8 @@ impl Bolt {
 
     async fn run(&mut self, fields: [Value; 3]) -> Result<Vec<Vec<Cell>>> {
         // Like a driver, the client sends both requests before it waits, so that a statement takes one round trip.
-        self.connection.send(RUN, &fields).await?;
-        self.connection.send(PULL, &[map([("n", Value::Integer(-1))])]).await?;
+        let all_rows = [map([("n", Value::Integer(-1))])];
+        self.connection.send_all(&[(RUN, &fields), (PULL, &all_rows)]).await?;
         let mut rows = Vec::new();
         let mut unanswered = 2;
         while unanswered > 0 {

@@ -166,8 +166,15 @@ impl Connection {
     }
 
     pub async fn send(&mut self, tag: u8, fields: &[Value]) -> io::Result<()> {
+        self.send_all(&[(tag, fields)]).await
+    }
+
+    /// Sends several messages in one write. Each message is its tag and its fields.
+    pub async fn send_all(&mut self, messages: &[(u8, &[Value])]) -> io::Result<()> {
         let mut bytes = Vec::new();
-        Packer::new(self.version.dialect()).message(tag, fields, &mut bytes);
+        for (tag, fields) in messages {
+            Packer::new(self.version.dialect()).message(*tag, fields, &mut bytes);
+        }
         self.stream.write_all(&bytes).await?;
         self.stream.flush().await
     }

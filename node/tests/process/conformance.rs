@@ -99,7 +99,7 @@ fn twenty_thousand_random_statements_are_right_while_partitions_move() {
 }
 
 #[test]
-#[ignore = "wants a release build: make soak runs it"]
+#[ignore = "needs a quiet machine: make soak runs it"]
 fn bombs_and_garbage_end_within_100_ms() {
     // The fastest of three: a busy machine only adds to it.
     let mut slow = Vec::new();

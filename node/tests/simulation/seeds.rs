@@ -69,7 +69,7 @@ fn assert_every_event_took_effect(counts: &Counts) {
 }
 
 #[test]
-#[ignore = "needs a build with planted-faults.patch: make soak runs it"]
+#[ignore = "needs a build with planted-faults.patch: make soak-release runs it"]
 fn planted_faults_are_found() {
     const FAULTS: [&str; 6] = [
         "log-sync",

@@ -265,6 +265,7 @@ fn an_operator_that_dies_at_any_write_of_a_scale_out_is_replaced_without_a_trace
 }
 
 #[test]
+#[ignore = "takes more than 30 s: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_scale_in_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::OutAndIn);
 }
@@ -285,21 +286,25 @@ fn an_operator_that_dies_at_any_write_while_pods_get_other_resources_is_replaced
 }
 
 #[test]
+#[ignore = "takes more than 30 s: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_replacement_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::Replace);
 }
 
 #[test]
+#[ignore = "takes more than 30 s: make soak runs it"]
 fn an_operator_that_dies_at_any_write_while_volumes_grow_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::Grow);
 }
 
 #[test]
+#[ignore = "takes more than 30 s: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_pause_in_its_life_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::Suspend);
 }
 
 #[test]
+#[ignore = "takes more than 30 s: make soak runs it"]
 fn an_operator_that_dies_at_any_write_of_a_move_is_replaced_without_a_trace() {
     dying_at_every_write_changes_nothing(Story::Move);
 }

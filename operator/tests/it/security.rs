@@ -152,6 +152,7 @@ async fn a_ca_is_replaced_though_the_operator_dies_halfway() {
 }
 
 #[test]
+#[ignore = "takes more than 30 s: make soak runs it"]
 fn a_ca_is_replaced_though_the_operator_dies_at_any_write() {
     let life = |death| {
         tokio::runtime::Builder::new_current_thread()

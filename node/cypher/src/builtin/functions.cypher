@@ -50,7 +50,7 @@
 // [Nodes, relationships and paths]
 
 // FUNCTION cid(entity :: NODE | RELATIONSHIP) :: STRING
-// Returns the [content id](../concepts.md) of a node or relationship.
+// Returns the [content id](../ids.md#content-ids) of a node or relationship.
 
 // FUNCTION elementId(entity :: NODE | RELATIONSHIP) :: STRING
 // Returns the [id](../ids.md) of a node or relationship as a string. In `elementId(x) = …` and `elementId(x) IN …`, it

@@ -75,7 +75,7 @@ async fn batches_take_more_rows_than_fit_into_memory_and_find_them_at_one_snapsh
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "needs a release build; `make soak PARTS=large-transactions` runs it"]
+#[ignore = "needs a quiet machine: make soak runs it"]
 async fn large_transactions_commit_with_the_default_settings() {
     let site = Site::open().await;
     let mut bolt = Bolt::connect(site.bolt);

@@ -100,6 +100,7 @@ async fn snapshots_are_refused_where_versions_were_dropped_and_only_there() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "takes more than 30 s: make soak runs it"]
 async fn more_than_one_round_drops_goes_though_nothing_is_written_any_more() {
     const KEYS: usize = 40_000;
     let cluster = cluster();

@@ -79,7 +79,7 @@ pub async fn in_chaos<T: Send + 'static>(cluster: &Arc<Cluster>, seed: u64, work
     troubles.join_all().await;
     cluster.router.calm();
     (0..cluster.partitions()).for_each(|partition| cluster.group(partition).calm());
-    cluster.recover().await;
+    cluster.recover_beside_late_messages().await;
     results
 }
 

@@ -272,6 +272,19 @@ impl Cluster {
         }
     }
 
+    /// Repeats the recovery until no intent is left. A shared commit runs in a task of its own, so it can still write intents
+    /// after its clients have gone.
+    pub async fn recover_beside_late_messages(&self) {
+        let has_intents = || (0..self.partitions()).any(|partition| !self.heads_of_intents(partition).is_empty());
+        let recovery = async {
+            while has_intents() {
+                self.end_where(|_| true).await;
+                tokio::task::yield_now().await;
+            }
+        };
+        within("the intents were not resolved", recovery).await;
+    }
+
     pub fn members_that_died(&self) -> MutexGuard<'_, BTreeSet<MemberId>> {
         self.dead.lock().unwrap_or_else(PoisonError::into_inner)
     }

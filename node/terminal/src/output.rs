@@ -154,7 +154,7 @@ impl<W: Write> List<'_, W> {
             Format::Table => {
                 let table = self.table.get_or_insert_with(|| Table::new(record.names()));
                 table.push(record.texts());
-                if table.len() < ROWS_PER_TABLE {
+                if table.waiting_rows() < ROWS_PER_TABLE {
                     return Ok(());
                 }
                 let text = table.render();

@@ -30,8 +30,8 @@ impl Table {
         self.rows.push(row.into_iter().map(|cell| printable(&cell)).collect());
     }
 
-    /// Rows that wait to be rendered.
-    pub fn len(&self) -> usize {
+    /// Returns the number of rows that wait to be rendered.
+    pub fn waiting_rows(&self) -> usize {
         self.rows.len()
     }
 

@@ -138,7 +138,7 @@ async fn print(
             }
             Format::Table => table.push(row.iter().map(cell::text)),
         }
-        if table.len() == ROWS_PER_TABLE {
+        if table.waiting_rows() == ROWS_PER_TABLE {
             output.text(&table.render())?;
         }
     }

@@ -5,7 +5,7 @@
 soak_folder=${CARGO_TARGET_DIR:-target}/soak
 mkdir -p "$soak_folder"
 
-# No part depends on these files, so a result still holds after they have changed.
+# No part but `readme` depends on the excluded files, so a result still holds after they have changed.
 tested_files=(. ':!*.md' ':!docs/figures' ':!bench/results' ':!node/tests/oracle/verified.txt')
 
 # record PART COMMIT RESULT SECONDS
@@ -24,13 +24,16 @@ is_checkout_of() {
     [[ -z $(git ls-files --others --exclude-standard -- "${tested_files[@]}") ]]
 }
 
-# holds PART: returns whether the part has passed with the tested files of HEAD. A part for a release needs a release build.
+# holds PART: returns whether the part has passed with the tested files of HEAD, on an optimised build. A part for a release
+# needs a release build.
 holds() {
   local commit build result
   [[ -e $soak_folder/$1.result ]] || return 1
   read -r commit build result _ <"$soak_folder/$1.result"
   [[ $result == passed ]] || return 1
-  [[ $build == release || " ${release_parts[*]} " != *" $1 "* ]] || return 1
+  [[ $build == release || ($build == tuning && " ${release_parts[*]} " != *" $1 "*) ]] || return 1
+  # `make test` runs the commands of the manual.
+  [[ $1 != readme ]] || git diff --quiet "$commit" HEAD -- README.md docs 2>/dev/null || return 1
   git diff --quiet "$commit" HEAD -- "${tested_files[@]}" 2>/dev/null
 }
 

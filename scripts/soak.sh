@@ -49,21 +49,32 @@ read -ra release_parts <<<"${release_stages[*]//|/}"
 # contains WORD WORD...: returns whether the first word is among the others.
 contains() { [[ " ${*:2} " == *" $1 "* ]]; }
 
+# show_output PART LOG: copies the input to the log and to the terminal. It outlives Ctrl-C, because a part still prints
+# while it cleans up.
+show_output() {
+  trap '' INT
+  tee "$2" | sed -u "s/^/$1: /"
+}
+
 run_part() {
   local part=$1 began=$SECONDS log=$soak_folder/$1.log skips=$soak_folder/$1.skips priority=0 code=0 result=passed
   contains "$part" "${background_parts[@]}" && priority=19
+  # Without this trap, bash would go on to the next part after a program that handles Ctrl-C.
+  trap 'exit 130' INT
   echo "==== $part has begun; its log is $log"
   record "$part" "$tested" unfinished 0
   : >"$skips"
-  KOTOBA_SKIPS=$skips nice -n "$priority" scripts/soak.sh --run "$part" </dev/null 2>&1 | tee "$log" | sed -u "s/^/$part: /" || code=$?
+  KOTOBA_SKIPS=$skips nice -n "$priority" scripts/soak.sh --run "$part" </dev/null 2>&1 8>&- | show_output "$part" "$log" || code=$?
   if [[ $code != 0 && $code != 77 ]]; then
     result=failed
   elif [[ $code == 77 || -s $skips ]]; then
     result=skipped
   fi
-  # A part compiles and reads files of the checkout, so its result belongs to no commit if the checkout has changed.
+  # The result belongs to no commit if the checkout has changed, or if another command has replaced the database's binary.
   local commit=$tested
-  is_checkout_of "$tested" || commit=${tested%+changes}+changes
+  if ! is_checkout_of "$tested" || [[ $(cksum <bin/kotoba) != "$binary_checksum" ]]; then
+    commit=${tested%+changes}+changes
+  fi
   record "$part" "$commit" "$result" $((SECONDS - began))
   echo "==== $part has $result after $((SECONDS - began)) s"
 }
@@ -78,6 +89,7 @@ run_lane() {
 # The lanes form a pipeline that carries no data. Unlike background jobs, the commands of a pipeline end at Ctrl-C.
 run_stage() {
   local first second
+  trap 'exit 130' INT
   read -ra first <<<"${1%|*}"
   read -ra second <<<"$(cut -s -d '|' -f 2 <<<"$1")"
   { run_lane "${first[@]}" >&3 | run_lane "${second[@]}"; } 3>&1
@@ -87,7 +99,8 @@ build() {
   local programs=(kotoba)
   [[ ! " ${chosen[*]} " =~ kubernetes|oldest-upgrades ]] || programs+=(kotoba-operator kubectl-kotoba kind-test)
   [[ ! " ${chosen[*]} " =~ backups|neighbours|large-graph ]] || programs+=(kotoba-bench)
-  scripts/build.sh "${programs[@]}"
+  scripts/build.sh "${programs[@]}" 8>&-
+  binary_checksum=$(cksum <bin/kotoba)
 }
 
 if [[ $mode == status ]]; then
@@ -95,6 +108,10 @@ if [[ $mode == status ]]; then
   print_results "make soak-release" "${release_parts[@]}"
   exit
 fi
+
+# The lanes inherit this lock, so it is held until the last part has ended.
+exec 8>"$soak_folder/lock"
+flock --nonblock 8 || { echo "another soak is running in $soak_folder; wait for it, or end it" >&2 && exit 1; }
 
 chosen=("$@")
 for part in "$@"; do

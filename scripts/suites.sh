@@ -11,7 +11,10 @@ longest_programs='^(node:cluster|operator:it) '
 # compile_suites TARGET...: compiles test programs, and lists them in $records/programs. A line has the program's name, such as
 # node/cypher:it, and its path.
 compile_suites() {
-  local folder='"manifest_path":"'$PWD'/\([^"]*\)/Cargo.toml"'
+  # Cargo prints paths without symbolic links.
+  local checkout
+  checkout=$(pwd -P)
+  local folder='"manifest_path":"'$checkout'/\([^"]*\)/Cargo.toml"'
   local target='"target":{[^}]*"name":"\([^"]*\)"'
   local executable='"profile":{[^}]*"test":true}.*"executable":"\([^"]*\)"'
   in_profile test-all --no-run --timings --message-format=json-render-diagnostics "$@" |
@@ -23,7 +26,7 @@ run_suite() {
   local name=$1 began=$SECONDS log=$records/logs/${1//\//-}
   cd "${name%:*}" || return
   # The harness prints times only with an unstable option, which RUSTC_BOOTSTRAP unlocks.
-  if ! CARGO_MANIFEST_DIR=$PWD RUSTC_BOOTSTRAP=1 "$2" --test-threads="$parallel_tests" -Z unstable-options --report-time \
+  if ! CARGO_MANIFEST_DIR=$(pwd -P) RUSTC_BOOTSTRAP=1 "$2" --test-threads="$parallel_tests" -Z unstable-options --report-time \
     </dev/null 2>&1 | tee "$log" | sed -u "s|^test \([^ ]* \.\.\. \)|test $name \1|"; then
     echo "$name" >>"$records/failed"
   fi
@@ -34,7 +37,10 @@ run_suite() {
 run_suites() {
   local name path running=0
   mkdir -p "$records/logs"
-  cut -d ' ' -f 1 "$records/programs" | grep -E "$@" >"$records/chosen" || return
+  if ! cut -d ' ' -f 1 "$records/programs" | grep -E "$@" >"$records/chosen"; then
+    echo "Cargo has listed no test program to run." >&2
+    return 1
+  fi
   while read -r name path; do
     grep -qxF "$name" "$records/chosen" || continue
     if ((running == parallel_programs)); then wait -n; else running=$((running + 1)); fi

@@ -37,6 +37,7 @@ case ${1:-} in
     # These clusters mostly wait.
     parallel_tests=3
     phase tests run_suites "$of_integration"
+    phase examples in_profile test-all --quiet --doc
     phase console scripts/console.sh test
     ;;
   e2e)

@@ -17,6 +17,7 @@ use tokio::time::sleep;
 
 use crate::config::{Config, Founding, Impossible, ListenSettings, Place, Settings, SettingsError};
 use crate::member::Process;
+use crate::member::directory::Directory;
 use crate::run::Member;
 
 /// Between two looks at whether the member serves.
@@ -278,14 +279,14 @@ impl EmbeddedMember {
 
     /// Hands over what is led here, ends the requests under way and closes the disk, so that it can be opened again.
     pub async fn stop(mut self) {
-        let process = Arc::downgrade(&self.process);
+        let data_dir = self.process.config.data_dir.clone();
         if let Some(member) = self.member.take() {
             member.stop().await;
         }
         drop(self);
         // The last task that ends lets go of the disk.
         let deadline = Instant::now() + DISK_FREE_WITHIN;
-        while process.strong_count() > 0 && Instant::now() < deadline {
+        while Directory::is_in_use(&data_dir) && Instant::now() < deadline {
             sleep(LOOK_AGAIN_AFTER).await;
         }
     }

@@ -30,7 +30,14 @@ pub enum DirectoryError {
 #[derive(Debug)]
 pub struct Directory {
     path: PathBuf,
-    _lock: File,
+    lock: File,
+}
+
+impl Drop for Directory {
+    fn drop(&mut self) {
+        // Closing the file is not enough: a child process that is just being started has a copy of the descriptor.
+        let _ = self.lock.unlock();
+    }
 }
 
 impl Directory {
@@ -54,7 +61,7 @@ impl Directory {
         match lock.try_lock() {
             Ok(()) => Ok(Directory {
                 path: path.to_owned(),
-                _lock: lock,
+                lock,
             }),
             Err(TryLockError::WouldBlock) => Err(DirectoryError::InUse { path: path.to_owned() }),
             Err(TryLockError::Error(source)) => Err(DirectoryError::Lock {
@@ -62,6 +69,16 @@ impl Directory {
                 source,
             }),
         }
+    }
+
+    /// Returns whether a member has locked the directory.
+    pub fn is_in_use(path: &Path) -> bool {
+        let Ok(lock) = File::open(path.join("lock")) else {
+            return false;
+        };
+        let is_in_use = matches!(lock.try_lock(), Err(TryLockError::WouldBlock));
+        let _ = lock.unlock();
+        is_in_use
     }
 
     pub fn path(&self) -> &Path {
@@ -119,5 +136,16 @@ mod tests {
         assert!(matches!(Directory::open(dir.path()), Err(DirectoryError::InUse { .. })));
         drop(first);
         Directory::open(dir.path()).unwrap();
+    }
+
+    #[test]
+    fn a_dropped_directory_is_free_although_a_copy_of_its_descriptor_is_open() {
+        let folder = tempfile::tempdir().unwrap();
+        let directory = Directory::open(folder.path()).unwrap();
+        let _inherited = directory.lock.try_clone().unwrap();
+        assert!(Directory::is_in_use(folder.path()));
+        drop(directory);
+        assert!(!Directory::is_in_use(folder.path()));
+        Directory::open(folder.path()).unwrap();
     }
 }

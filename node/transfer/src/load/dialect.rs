@@ -9,6 +9,7 @@ use kotoba_import::rows::{self, Style};
 use kotoba_proto::value::ValueType;
 use regex::bytes::Regex;
 
+use super::document::graphml::IdProperty;
 use super::error::LayoutError;
 use super::field::{Decimal, parse_date_format};
 use super::mapping::Mapping;
@@ -30,6 +31,9 @@ pub(super) struct Dialect {
     /// Character that quotes fields, or `none` if no field is quoted; default '"'
     #[arg(long, value_name = "CHAR", value_parser = parse_quote)]
     pub quote: Option<Quote>,
+    /// Keep the spaces around unquoted fields, as neo4j-admin does
+    #[arg(long)]
+    pub keep_spaces: bool,
     /// Text encoding of the files if it is not UTF-8 or UTF-16, such as windows-1252 or gbk
     #[arg(long, alias = "input-encoding", value_name = "NAME", value_parser = parse_encoding)]
     pub encoding: Option<&'static Encoding>,
@@ -45,9 +49,13 @@ pub(super) struct Dialect {
     /// Text to treat as a missing value, like an empty field, such as NULL or N/A; repeatable
     #[arg(long = "null", value_name = "TEXT")]
     pub nulls: Vec<String>,
-    /// Type of the property that a named :ID column creates, unless the header gives a type; default string
+    /// Type of the property that holds a node's id, unless the header or the mapping gives a type; default string
     #[arg(long, value_name = "TYPE")]
     pub id_type: Option<ValueType>,
+    /// Property that holds the ids of a GraphML file, or `none` to leave them out; default `id`, but `none` for APOC's
+    /// files
+    #[arg(long, value_name = "NAME")]
+    pub id_property: Option<IdProperty>,
     /// Read a string that holds a JSON array as a list, and one that holds a point as APOC writes it as a point
     #[arg(long)]
     pub json_lists: bool,
@@ -59,11 +67,18 @@ pub(super) struct Format {
     pub delimiter: u8,
     pub array_delimiter: char,
     pub quote: Quote,
+    /// True if the rows are read as [`super::spaces`] describes. Without quotes, spaces are kept anyway.
+    pub keeps_spaces: bool,
 }
 
 impl From<Format> for rows::Format {
-    fn from(Format { delimiter, quote, .. }: Format) -> Self {
-        let style = Style::Spreadsheet;
+    fn from(format: Format) -> Self {
+        let Format { delimiter, quote, .. } = format;
+        let style = if format.keeps_spaces {
+            Style::Neo4j
+        } else {
+            Style::Spreadsheet
+        };
         rows::Format {
             delimiter,
             quote,
@@ -79,6 +94,7 @@ impl Default for Format {
             delimiter: b',',
             array_delimiter: ';',
             quote: Quote::Character(b'"'),
+            keeps_spaces: false,
         }
     }
 }
@@ -105,7 +121,9 @@ impl Dialect {
             decimal: decimal.map_err(wrong("decimal"))?,
             date_format: date_format.map_err(wrong("date_format"))?,
             nulls: mapping.null.clone(),
+            keep_spaces: mapping.keep_spaces,
             id_type: None,
+            id_property: None,
             json_lists: false,
         })
     }
@@ -120,7 +138,9 @@ impl Dialect {
             decimal: self.decimal.or(other.decimal),
             date_format: self.date_format.clone().or(other.date_format.clone()),
             nulls: [self.nulls.as_slice(), &other.nulls].concat(),
+            keep_spaces: self.keep_spaces || other.keep_spaces,
             id_type: self.id_type.clone(),
+            id_property: self.id_property.clone(),
             json_lists: self.json_lists,
         }
     }
@@ -129,7 +149,7 @@ impl Dialect {
     pub(super) fn has_options_for_tables(&self) -> bool {
         let separators = self.delimiter.or(self.array_delimiter).is_some() || self.quote.is_some();
         let notation = self.decimal.is_some() || self.date_format.is_some() || !self.nulls.is_empty();
-        separators || notation || self.skip_lines.is_some() || self.id_type.is_some()
+        separators || notation || self.skip_lines.is_some() || self.keep_spaces
     }
 
     /// Decides for a file that begins so, and says how many bytes there are no row: Excel's line `sep=;`.
@@ -146,6 +166,7 @@ impl Dialect {
             // Also where columns have it: a list is quoted there.
             array_delimiter: self.array_delimiter.unwrap_or(';'),
             quote,
+            keeps_spaces: self.keep_spaces && quote != Quote::None,
         };
         Ok((format, passed_over))
     }

@@ -127,7 +127,7 @@ pub enum LayoutError {
     BothKinds,
     #[error("the file is {0}, which holds a whole graph: load it by itself, as in kotoba load FILE")]
     WholeGraph(&'static str),
-    #[error("the file is {0}, to which the options for CSV do not apply: give only --encoding or --json-lists")]
+    #[error("the file is {0}, to which the options for CSV do not apply: leave them out")]
     NotCsv(&'static str),
     #[error(
         "the file is a dump or a backup of Neo4j, which only Neo4j can read: load it into a Neo4j with neo4j-admin, start \

@@ -2,15 +2,19 @@
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::io;
 use std::path::{Path, PathBuf};
 
 use regex::Regex;
 
 use super::error::LoadError;
+use super::partition::Partition;
 
 /// Endings of the files that a folder is read for; each may be packed, too.
 const TABLES: [&str; 2] = [".csv", ".tsv"];
 const PACKED: [&str; 2] = [".gz", ".zip"];
+/// A symbolic link can make folders nest without end.
+const MAX_PARTITION_LEVELS: usize = 32;
 
 /// The files of `a.csv,b.csv` or `part-*.csv`, in order. A file of exactly that name goes before any other meaning.
 pub(super) fn named(name: &str) -> Result<Vec<PathBuf>, LoadError> {
@@ -31,27 +35,40 @@ pub(super) fn named(name: &str) -> Result<Vec<PathBuf>, LoadError> {
 /// The files whose names fit a pattern as shells have it, or else one as neo4j-admin has it, a regular expression. One that is
 /// no pattern stands for itself, whether it is there or not.
 pub(super) fn fitting(path: &Path) -> Result<Vec<PathBuf>, LoadError> {
-    let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
-    if path.exists() || !name.contains(['*', '?', '[', '\\', '+']) {
+    let is_table = |path: &Path| !path.is_dir() || (is_partition(path) && has_parts(path));
+    let found = matches(path, is_table)?;
+    if found.is_empty() {
+        return Err(LoadError::NoFileFits { path: path.to_owned() });
+    }
+    Ok(found)
+}
+
+/// Returns the wanted paths that fit a pattern. The names of its folders may be patterns too.
+fn matches(path: &Path, is_wanted: fn(&Path) -> bool) -> Result<Vec<PathBuf>, LoadError> {
+    let is_pattern = |text: &str| text.contains(['*', '?', '[', '\\', '+']);
+    if path.exists() || !path.to_str().is_some_and(is_pattern) {
         return Ok(vec![path.to_owned()]);
     }
-    let folder = match path.parent() {
-        Some(folder) if !folder.as_os_str().is_empty() => folder,
-        Some(_) | None => Path::new("."),
-    };
-    let all = listed(folder)?;
+    let name = name_of(path).unwrap_or_default();
+    let parent = path.parent().filter(|folder| !folder.as_os_str().is_empty());
+    // Spark keeps unfinished parts in `_temporary`.
+    let is_folder = |path: &Path| path.is_dir() && !is_bookkeeping(path);
+    let mut all = Vec::new();
+    for folder in matches(parent.unwrap_or(Path::new(".")), is_folder)? {
+        all.extend(listed(&folder)?.into_iter().filter(|path| is_wanted(path)));
+    }
     let of_shell = regex::escape(name).replace(r"\*", ".*").replace(r"\?", ".");
     for pattern in [of_shell.as_str(), name] {
         let Ok(pattern) = Regex::new(&format!("^(?:{pattern})$")) else {
             continue;
         };
-        let fits = |file: &&PathBuf| !file.is_dir() && name_of(file).is_some_and(|name| pattern.is_match(name));
+        let fits = |file: &&PathBuf| name_of(file).is_some_and(|name| pattern.is_match(name));
         let found: Vec<PathBuf> = all.iter().filter(fits).cloned().collect();
         if !found.is_empty() {
             return Ok(found);
         }
     }
-    Err(LoadError::NoFileFits { path: path.to_owned() })
+    Ok(Vec::new())
 }
 
 /// The default name of a load's progress begins with this.
@@ -59,24 +76,72 @@ pub(super) const PROGRESS_PREFIX: &str = "kotoba-load-";
 
 /// The tables of a folder, and what else there is besides the progress of loads.
 ///
-/// Its Parquet files are its tables only if it has no CSV files, because they may hold the same rows.
+/// Its Parquet files are its tables only if it has no CSV files, because they may hold the same rows. A folder that has
+/// only partitions is one table itself.
 pub(super) fn of_folder(folder: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf>), LoadError> {
     let all = listed(folder)?;
     let has_csv = all.iter().any(|path| is_csv(path));
+    let has_tables = has_csv || all.iter().any(|path| is_parquet(path));
+    if !has_tables && all.iter().any(|path| is_partition(path) && has_parts(path)) {
+        return Ok((vec![folder.to_owned()], Vec::new()));
+    }
     let is_table = |path: &PathBuf| if has_csv { is_csv(path) } else { is_parquet(path) };
     let is_input =
         |path: &PathBuf| is_table(path) || !name_of(path).is_some_and(|name| name.starts_with(PROGRESS_PREFIX));
     Ok(all.into_iter().filter(is_input).partition(is_table))
 }
 
-/// Spark writes a table as a folder of parts. Any other path stands for itself.
-pub(super) fn parts_of(path: &Path) -> Result<Vec<PathBuf>, LoadError> {
-    let mut parts = if path.is_dir() { listed(path)? } else { Vec::new() };
-    parts.retain(|part| is_parquet(part) && !part.is_dir());
-    if parts.is_empty() {
-        parts.push(path.to_owned());
+/// The files of one table.
+#[derive(Default)]
+pub(super) struct Parts {
+    pub files: Vec<PathBuf>,
+    /// What else its folders hold, except for the marks and checksums of its writer.
+    pub skipped: Vec<PathBuf>,
+}
+
+/// Returns the Parquet files in a folder and in its partitions. Any other path stands for itself.
+pub(super) fn parts_of(path: &Path) -> Result<Parts, LoadError> {
+    let mut parts = Parts::default();
+    if path.is_dir() {
+        add_parts(path, 0, &mut parts)?;
+    }
+    if parts.files.is_empty() {
+        parts.files.push(path.to_owned());
     }
     Ok(parts)
+}
+
+fn add_parts(folder: &Path, level: usize, parts: &mut Parts) -> Result<(), LoadError> {
+    if level > MAX_PARTITION_LEVELS {
+        return Err(LoadError::Open {
+            path: folder.to_owned(),
+            source: io::Error::other(format!("partitions nest deeper than {MAX_PARTITION_LEVELS} levels")),
+        });
+    }
+    for path in listed(folder)? {
+        if is_partition(&path) {
+            add_parts(&path, level + 1, parts)?;
+        } else if is_parquet(&path) && !path.is_dir() {
+            parts.files.push(path);
+        } else if path.is_dir() || !is_bookkeeping(&path) {
+            parts.skipped.push(path);
+        }
+    }
+    Ok(())
+}
+
+/// Returns true for a folder that cannot be read too, so that the load reports the cause.
+fn has_parts(folder: &Path) -> bool {
+    !parts_of(folder).is_ok_and(|parts| parts.files == [folder])
+}
+
+fn is_partition(path: &Path) -> bool {
+    Partition::of_folder(path).is_some() && path.is_dir()
+}
+
+/// Returns whether a name is one such as `_SUCCESS`, which Hadoop's readers pass over.
+fn is_bookkeeping(path: &Path) -> bool {
+    name_of(path).is_some_and(|name| name.starts_with('_') && !name.contains('='))
 }
 
 pub(super) fn is_csv(path: &Path) -> bool {

@@ -16,7 +16,7 @@ const APOC_GRAPH: [&str; 4] = [
     "1 -KNOWS-> 2 since=1833",
 ];
 
-fn sample(name: &str) -> PathBuf {
+pub(super) fn sample(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/files").join(name)
 }
 
@@ -28,7 +28,7 @@ fn with_json_lists() -> Dialect {
 }
 
 /// Values that JSON shows as strings get the name of their type.
-fn shown(value: &Value) -> String {
+pub(super) fn shown(value: &Value) -> String {
     match value.kind.as_ref().unwrap() {
         Kind::Point(point) => format!("point({} {} {})", point.srid, point.x, point.y),
         Kind::Float(float) => format!("{float:?}"),
@@ -115,8 +115,8 @@ async fn the_graphml_of_apoc_gives_the_graph() {
 #[tokio::test]
 async fn graphml_has_defaults_a_declared_encoding_and_edges_without_a_type() {
     let expected = [
-        r#" colour="red" id=1 seen=true weight=inf"#,
-        r#" colour="é" id=2"#,
+        r#" colour="red" graphml_id="a" id=1 seen=true weight=inf"#,
+        r#" colour="é" graphml_id="b" id=2"#,
         "1 -RELATED-> 2 weight=2",
     ];
     assert_eq!(loaded(&sample("networkx.graphml")).await.unwrap(), expected);
@@ -129,7 +129,11 @@ async fn graphml_may_have_edges_first_nested_graphs_and_drawings() {
         <node id="a"><data key="d1"><y:Shape><y:Label>A</y:Label></y:Shape></data>
           <graph><node id="a::b"><data key="d0"> 2 </data><data key="note"><![CDATA[<x>]]>&#10;&apos;</data></node></graph>
           <data key="d0">1</data></node></graph></graphml>"#;
-    let expected = [" id=1", r#" id=2 note="<x>\n'""#, "1 -RELATED-> 2"];
+    let expected = [
+        r#" graphml_id="a" id=1 label="A""#,
+        r#" graphml_id="a::b" id=2 note="<x>\n'""#,
+        "1 -RELATED-> 2",
+    ];
     assert_eq!(loaded_bytes("graph.xml", text).await.unwrap(), expected);
 }
 
@@ -277,7 +281,7 @@ async fn a_file_that_cannot_be_loaded_is_named_by_its_format_with_the_way_forwar
         assert!(error.contains(expected), "{error}");
     }
     let as_nodes = Plan::of_headers(
-        &[sample("apoc.graphml").display().to_string()],
+        &[sample("apoc.json").display().to_string()],
         &[],
         None,
         &Dialect::default(),
@@ -286,7 +290,7 @@ async fn a_file_that_cannot_be_loaded_is_named_by_its_format_with_the_way_forwar
         graph_of(as_nodes)
             .await
             .unwrap_err()
-            .contains("GraphML, which holds a whole graph")
+            .contains("JSON, which holds a whole graph")
     );
 }
 

@@ -7,6 +7,7 @@ use csv::StringRecord;
 
 use super::dialect::Dialect;
 use super::plan::Plan;
+use super::remarks::Remarks;
 use super::sender::Kind;
 use kotoba_import::rows::Next;
 
@@ -32,7 +33,7 @@ pub fn read_document(path: &Path) -> Option<usize> {
     let mut count = 0;
     for kind in [Kind::Nodes, Kind::Edges] {
         let mut entities = plan.node_documents.first()?.open(kind, &Arc::default()).ok()?;
-        while let Some((_, entity)) = entities.next().ok()? {
+        while let Some((_, entity)) = entities.next(&mut Remarks::default()).ok()? {
             count += usize::from(entity.is_ok());
         }
     }

@@ -150,7 +150,49 @@ pub(super) fn either(
 }
 
 fn roles(header: &StringRecord) -> Result<Vec<Role>, LayoutError> {
-    header.iter().map(role).collect()
+    let mut roles = header.iter().map(role).collect::<Result<Vec<_>, _>>()?;
+    let has_ids = |role: &Role| matches!(role, Role::Id { .. } | Role::Start { .. } | Role::End { .. });
+    if !roles.iter().any(has_ids) {
+        apply_neptune_roles(header, &mut roles);
+    }
+    Ok(roles)
+}
+
+/// Gives their roles to the columns `~id`, `~label`, `~from` and `~to` of Amazon Neptune's files.
+fn apply_neptune_roles(header: &StringRecord, roles: &mut [Role]) {
+    let is_of_edges = header.iter().any(|column| column == "~from");
+    let space = String::new;
+    for (column, role) in header.iter().zip(roles) {
+        *role = match column {
+            "~from" => Role::Start { space: space() },
+            "~to" if is_of_edges => Role::End { space: space() },
+            "~label" if is_of_edges => Role::Type,
+            "~label" => Role::Label,
+            "~id" if !is_of_edges => Role::Id {
+                space: space(),
+                key: Some(column.to_owned()),
+                value_type: None,
+            },
+            _ => continue,
+        };
+    }
+}
+
+/// Returns the property that a column describes, if the column has the form `name:type` and the type is known.
+pub(super) fn typed_property(index: usize, column: &str) -> Option<Column> {
+    match role(column).ok()? {
+        Role::Property {
+            key,
+            value_type,
+            defaults,
+        } if key != column.trim() => Some(Column {
+            index,
+            key,
+            value_type,
+            defaults,
+        }),
+        _ => None,
+    }
 }
 
 /// Reads `name:kind(space){options}`. Without a kind all of it is the name, brackets included.
@@ -234,8 +276,14 @@ pub(super) fn column_type(column: &str, text: &str) -> Result<(ValueType, Defaul
             (ValueType::Point, "crs", _) if is_system("") || is_system(",z:0") => defaults.crs = Some(value.to_owned()),
             (ValueType::Json, "typed", _) if value == "true" => defaults.is_typed = true,
             (_, "verbatim", _) if value == "true" => defaults.is_verbatim = true,
+            (ValueType::String, "brackets", _) if value == "true" && value_type != ValueType::String => {
+                defaults.has_brackets = true;
+            }
             _ => return Err(unknown_option(column, &option, value)),
         }
+    }
+    if defaults.has_brackets && defaults.is_verbatim {
+        return Err(column_error(column, "give either brackets:true or verbatim:true"));
     }
     match (name.trim(), &value_type) {
         ("byte[]", _) if defaults.is_verbatim => Ok((ValueType::Bytes, defaults)),
@@ -272,7 +320,8 @@ fn id_type(column: &str, options: &str) -> Result<Option<ValueType>, LayoutError
 
 fn unknown_option(column: &str, option: &str, value: &str) -> LayoutError {
     let known = "the options are id-type and label for :ID, timezone for a time or datetime, typed:true for json, \
-                 verbatim:true for a string or a list, and crs for a point (WGS-84, WGS-84-3D, cartesian or cartesian-3D)";
+                 verbatim:true for a string or a list, brackets:true for string[], and crs for a point (WGS-84, \
+                 WGS-84-3D, cartesian or cartesian-3D)";
     column_error(column, &format!("{option}:{value} is not understood; {known}"))
 }
 

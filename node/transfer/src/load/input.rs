@@ -11,6 +11,7 @@ use kotoba_import::text;
 use tempfile::TempPath;
 
 use super::error::{LayoutError, LoadError};
+use super::partition::Partition;
 
 /// A file as the user named it, to be read more than once.
 #[derive(Clone, Debug)]
@@ -18,6 +19,8 @@ pub(super) struct Input {
     pub path: PathBuf,
     /// What there is to read, compressed or not.
     pub bytes: u64,
+    /// The columns that the names of its folders add, if it is a part of a Parquet table.
+    pub partitions: Vec<Partition>,
     /// Of a pipe, which can be read only once.
     copy: Option<Arc<TempPath>>,
 }
@@ -25,10 +28,7 @@ pub(super) struct Input {
 impl Input {
     /// Looks at a file; `-` is the standard input. What comes out of a pipe is read to its end.
     pub(super) fn of(path: &Path) -> Result<Self, LoadError> {
-        let path = match path.as_os_str() == "-" {
-            true => Path::new("/dev/stdin"),
-            false => path,
-        };
+        let path = resolved(path);
         let failed = |source| LoadError::Open {
             path: path.to_owned(),
             source,
@@ -47,8 +47,15 @@ impl Input {
         Ok(Input {
             path: path.to_owned(),
             bytes,
+            partitions: Vec::new(),
             copy,
         })
+    }
+
+    /// Returns whether a path names this file.
+    pub(super) fn is_at(&self, path: &Path) -> bool {
+        let is_same_file = |own: PathBuf| fs::canonicalize(path).is_ok_and(|other| other == own);
+        self.path == resolved(path) || fs::canonicalize(&self.path).is_ok_and(is_same_file)
     }
 
     /// The file that is read.
@@ -81,6 +88,14 @@ impl Input {
             path: self.path.clone(),
             problem,
         }
+    }
+}
+
+fn resolved(path: &Path) -> &Path {
+    if path.as_os_str() == "-" {
+        Path::new("/dev/stdin")
+    } else {
+        path
     }
 }
 

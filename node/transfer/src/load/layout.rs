@@ -8,6 +8,7 @@ use kotoba_proto::v1::{CreateEdge, CreateNode, NodeRef};
 use kotoba_proto::value::{Properties, ValueType};
 
 use super::error::{LayoutError, RowError};
+use super::field::brackets::{self, Words};
 use super::field::{Defaults, Notation};
 use super::ids::Ids;
 
@@ -87,6 +88,36 @@ impl Layout {
             Layout::Edges(layout) => &layout.shared,
         }
     }
+
+    pub(super) fn properties_mut(&mut self) -> &mut Vec<Column> {
+        match self {
+            Layout::Nodes(layout) => &mut layout.shared.properties,
+            Layout::Edges(layout) => &mut layout.shared.properties,
+        }
+    }
+
+    /// Returns the positions of the columns that hold ids.
+    pub(super) fn id_columns(&self) -> Vec<usize> {
+        match self {
+            Layout::Nodes(layout) => layout.id.clone(),
+            Layout::Edges(layout) => [layout.start.columns.as_slice(), &layout.end.columns].concat(),
+        }
+    }
+}
+
+impl LabelColumn {
+    /// Returns the labels of a field that has another form than `A;B`: `:A:B` as APOC writes it, or a list in brackets.
+    pub(super) fn in_other_form(&self, field: &str, separator: char) -> Option<Vec<String>> {
+        if self.names.contains_key(field) {
+            return None;
+        }
+        if field.starts_with(':') && separator != ':' {
+            let labels = field.split([':', separator]).map(str::trim);
+            return Some(labels.map(str::to_owned).collect());
+        }
+        let list = brackets::split(field, Words::Nulls)?;
+        Some(list.elements.into_iter().flatten().collect())
+    }
 }
 
 impl NodeLayout {
@@ -105,8 +136,14 @@ impl NodeLayout {
     fn labels(&self, record: &StringRecord, notation: &Notation) -> Vec<String> {
         let mut labels = self.labels.clone();
         for column in &self.label_columns {
-            let texts = record[column.index].split(self.shared.array_delimiter);
-            for text in texts.map(str::trim).filter(|text| !notation.is_missing(text)) {
+            let field = &record[column.index];
+            let separator = self.shared.array_delimiter;
+            let other_form = column.in_other_form(field, separator);
+            let texts: Vec<&str> = match &other_form {
+                Some(texts) => texts.iter().map(String::as_str).collect(),
+                None => field.split(separator).map(str::trim).collect(),
+            };
+            for text in texts.into_iter().filter(|text| !notation.is_missing(text)) {
                 let label = column.names.get(text).map_or(text, String::as_str);
                 if !labels.iter().any(|known| known == label) {
                     labels.push(label.to_owned());

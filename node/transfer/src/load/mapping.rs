@@ -1,14 +1,17 @@
 //! The mapping file: what CSV files are whose headers do not say it. An example is docs/examples/ldbc-mini.toml.
 //!
-//! Columns that the mapping does not name are properties of type string; type `ignore` leaves a column out.
+//! A column that the mapping does not name is a property of the type in its header, or else a string. The type `ignore`
+//! leaves a column out.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use csv::StringRecord;
+use kotoba_proto::value::ValueType;
 use serde::Deserialize;
 
 use super::error::LayoutError;
+use super::header::{column_type, typed_property};
 use super::layout::{Column, EdgeLayout, End, LabelColumn, NodeLayout, Shared};
 
 /// Type of a column that is not loaded.
@@ -24,6 +27,8 @@ pub(super) struct Mapping {
     /// Of files that are not UTF-8.
     pub encoding: Option<String>,
     pub skip_lines: Option<u16>,
+    #[serde(default)]
+    pub keep_spaces: bool,
     pub decimal: Option<String>,
     pub date_format: Option<String>,
     /// Texts that stand for a missing value.
@@ -113,6 +118,17 @@ impl NodeFile {
             shared: shared(header, &[], &self.columns, array_delimiter)?,
         })
     }
+
+    /// Returns this description with a type for the id column, unless the mapping or the header gives one.
+    pub(super) fn with_id_type(&self, header: &StringRecord, id_type: Option<&ValueType>) -> Self {
+        let mut file = self.clone();
+        if let (Some(id), Some(id_type)) = (&self.id, id_type)
+            && position(header, id).is_ok_and(|index| typed_property(index, &header[index]).is_none())
+        {
+            file.columns.entry(id.clone()).or_insert_with(|| id_type.to_string());
+        }
+        file
+    }
 }
 
 impl EdgeFile {
@@ -120,13 +136,21 @@ impl EdgeFile {
         if self.r#type.is_none() && self.type_column.is_none() {
             return Err(LayoutError::NoTypeInMapping);
         }
-        if self.start_column.is_none() && header.len() > 2 && names_the_relationship(&header[0]) {
+        let neptune_ends = position(header, "~from").and_then(|from| Ok([from + 1, position(header, "~to")? + 1]));
+        if self.start_column.is_none() && neptune_ends.is_err() && begins_with_another_column(header) {
             return Err(LayoutError::EndsUnclear {
                 first: header[0].to_owned(),
             });
         }
-        let start = end(header, self.start_column.as_ref(), 1, &self.start, &self.start_prefix)?;
-        let end = end(header, self.end_column.as_ref(), 2, &self.end, &self.end_prefix)?;
+        let [first, second] = neptune_ends.unwrap_or([1, 2]);
+        let start = end(
+            header,
+            self.start_column.as_ref(),
+            first,
+            &self.start,
+            &self.start_prefix,
+        )?;
+        let end = end(header, self.end_column.as_ref(), second, &self.end, &self.end_prefix)?;
         let type_column = self.type_column.as_deref().map(|name| position(header, name));
         let type_column = type_column.transpose()?;
         let taken: Vec<usize> = start
@@ -144,6 +168,14 @@ impl EdgeFile {
             shared: shared(header, &taken, &self.columns, array_delimiter)?,
         })
     }
+}
+
+/// Returns whether the first column seems to be neither end, like the row numbers in `,source,target`.
+fn begins_with_another_column(header: &StringRecord) -> bool {
+    const ENDS: [[&str; 2]; 3] = [["source", "target"], ["src", "dst"], ["from", "to"]];
+    let follow_it =
+        |[start, end]: &[&str; 2]| header[1].eq_ignore_ascii_case(start) && header[2].eq_ignore_ascii_case(end);
+    header.len() > 2 && (names_the_relationship(&header[0]) || ENDS.iter().any(follow_it))
 }
 
 /// Whether a column is the relationship's own id, as `edge_id` is, and neither of its ends.
@@ -178,7 +210,9 @@ fn at(header: &StringRecord, number: usize) -> Result<usize, LayoutError> {
     index.ok_or_else(|| no_column(header, &format!("number {number}")))
 }
 
-/// All columns but the `taken` ones, with the types the mapping gives; a type for a column that is not there is a mistake.
+/// Makes properties of all columns but the `taken` ones. A type for a column that is not there is a mistake.
+///
+/// If the mapping gives a type for the whole of `dc:date`, then that is the name of the property.
 fn shared(
     header: &StringRecord,
     taken: &[usize],
@@ -189,8 +223,14 @@ fn shared(
         position(header, name)?;
     }
     let (mut properties, mut unnamed) = (Vec::new(), Vec::new());
-    for (index, key) in header.iter().enumerate() {
-        let name = types.get(key).map_or("string", String::as_str);
+    for (index, column) in header.iter().enumerate() {
+        let typed = typed_property(index, column).filter(|_| !types.contains_key(column));
+        let key = typed.as_ref().map_or(column, |typed| &typed.key);
+        // In the header `dc,dc:date`, a type for `dc` is that of the first column.
+        let given = types
+            .get(key)
+            .filter(|_| key == column || position(header, key) == Ok(index));
+        let name = given.map_or("string", String::as_str);
         if name.eq_ignore_ascii_case(IGNORE) || taken.contains(&index) {
             continue;
         }
@@ -198,7 +238,11 @@ fn shared(
             unnamed.push(index);
             continue;
         }
-        let (value_type, defaults) = super::header::column_type(key, name)?;
+        if let Some(typed) = typed.as_ref().filter(|_| given.is_none()) {
+            properties.push(typed.clone());
+            continue;
+        }
+        let (value_type, defaults) = column_type(key, name)?;
         properties.push(Column {
             index,
             key: key.to_owned(),
@@ -209,10 +253,12 @@ fn shared(
     Shared::new(header.len(), properties, unnamed, array_delimiter)
 }
 
+/// Finds a column by its whole name, or by its name without the type.
 fn position(header: &StringRecord, name: &str) -> Result<usize, LayoutError> {
-    header
-        .iter()
-        .position(|column| column == name)
+    let has_key = |index: &usize| typed_property(*index, &header[*index]).is_some_and(|typed| typed.key == name);
+    let whole = header.iter().position(|column| column == name);
+    whole
+        .or_else(|| (0..header.len()).find(has_key))
         .ok_or_else(|| no_column(header, name))
 }
 

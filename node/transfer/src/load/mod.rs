@@ -24,17 +24,21 @@ mod layout;
 mod limits;
 mod mapping;
 mod parquet;
+mod partition;
 mod pipeline;
 mod plan;
 mod progress;
 pub(super) mod read_back;
 mod reader;
+mod remarks;
 mod rows;
 mod sender;
 mod sink;
 mod sort;
+mod spaces;
 pub(super) mod spooled;
 pub(super) mod summary;
+mod survey;
 mod table;
 
 use std::io::{BufWriter, Stdout, Write};
@@ -44,6 +48,7 @@ use std::time::Instant;
 
 use clap::Args;
 use dialect::Dialect;
+use document::graphml::IdProperty;
 pub use error::LoadError;
 use existing::{Existing, Known};
 use futures::future::LocalBoxFuture;
@@ -86,11 +91,11 @@ Examples:
   kotoba load --relationships likes.csv=LIKES --existing Person.personId
   kotoba load --mapping ldbc-mini.toml data/ -o json")]
 pub struct LoadArgs {
-    /// CSV or Parquet file of nodes, with labels to add to those of its :LABEL column; repeatable. Several files can share the
-    /// header of the first, as in header.csv,part-*.csv
+    /// CSV or Parquet file of nodes, or a GraphML file, with labels to add to those in the file; repeatable. Several files
+    /// can share the header of the first, as in header.csv,part-*.csv
     #[arg(long, value_name = "FILE[=LABEL[:LABEL]]")]
     nodes: Vec<String>,
-    /// CSV or Parquet file of relationships, with the type for rows that have none in a :TYPE column; repeatable
+    /// CSV or Parquet file of relationships, or a GraphML file, with the type for those that have none; repeatable
     #[arg(long, value_name = "FILE[=TYPE]")]
     relationships: Vec<String>,
     /// Look up the start and end nodes of relationships in the graph, by this label and id property; repeatable
@@ -276,6 +281,17 @@ impl LoadArgs {
             Some(mapping) => Plan::of_mapping(mapping, self.dir.as_deref(), &self.dialect)?,
             None => Plan::of_headers(&self.nodes, &self.relationships, self.dir.as_deref(), &self.dialect)?,
         };
+        if self.dialect.id_property.is_some() && !plan.has_graphml() {
+            return Err(CliError::Usage(
+                "--id-property applies only to GraphML: in a table, name the id column, as in id:ID".into(),
+            ));
+        }
+        if self.dialect.id_property == Some(IdProperty::None) && self.dialect.id_type.is_some() && plan.nodes.is_empty()
+        {
+            return Err(CliError::Usage(
+                "--id-type has no effect with --id-property none: leave one out".into(),
+            ));
+        }
         plan.notes.iter().for_each(note);
         match plan.is_empty() {
             true => Err(CliError::Usage(
@@ -312,3 +328,5 @@ mod formats_tests;
 mod forms_tests;
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod writers_tests;

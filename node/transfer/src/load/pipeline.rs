@@ -22,6 +22,7 @@ use super::journal::Journal;
 use super::plan::Plan;
 use super::progress::Progress;
 use super::reader::{BadRows, Item, Phase};
+use super::remarks::Remarks;
 use super::sender::{Kind, Outcome, Sender};
 use super::sink::{Answer, Sink};
 use super::summary::Summary;
@@ -119,6 +120,7 @@ impl<S: Sink> Pipeline<S> {
             bad_rows: self.bad_rows.clone(),
             position,
             open: OpenBatches::new(self.batch),
+            remarks: Remarks::default(),
         };
         let reader = tokio::task::spawn_blocking(move || (read(&mut phase), phase.bad_rows));
         let mut tally = Tally {
@@ -159,11 +161,7 @@ impl<S: Sink> Pipeline<S> {
                         self.summary.skipped += 1;
                         self.progress.skipped(&row);
                     }
-                    Some(Item::MaybeSums(place)) => {
-                        self.progress.say(&format!(
-                            "warning: {place} may be a row of totals; it is loaded like any other row"
-                        ));
-                    }
+                    Some(Item::Warning(warning)) => self.progress.warn(warning),
                     Some(Item::Sorting(rows)) => self.progress.sorting(rows),
                     None => is_read = true,
                 },

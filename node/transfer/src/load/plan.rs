@@ -1,11 +1,13 @@
 //! Which files a load reads, in which order, and what each holds. All headers are read before anything is sent.
 
+mod arguments;
+
 use std::path::Path;
 
+use self::arguments::{split_argument, unless_alone};
 use super::dialect::Dialect;
-use super::document::{Document, Syntax};
+use super::document::{Document, Syntax, graphml};
 use super::error::{LayoutError, LoadError};
-use super::field::{Decimal, Notation};
 use super::file_kind::{FileKind, recognise};
 use super::input::Input;
 use super::layout::{EdgeLayout, Layout, NodeLayout};
@@ -13,7 +15,7 @@ use super::mapping::Mapping;
 use super::read_back::SCHEMA_FILE;
 use super::rows::RowFilter;
 use super::table::{Header, Table};
-use super::{apoc_csv, files, header};
+use super::{apoc_csv, files, header, survey};
 
 const KEEPS_TYPES: &str = "`kotoba migrate` keeps all types of a running Neo4j";
 
@@ -50,7 +52,11 @@ impl Plan {
             let labels: Vec<String> = labels
                 .map(|labels| labels.split(':').map(str::to_owned).collect())
                 .unwrap_or_default();
-            let tables = Table::of(inputs(name)?, None, dialect)?;
+            let inputs = plan.named_inputs(name)?;
+            if plan.add_graphml(&inputs, dialect, |options| options.labels.extend(labels.clone()))? {
+                continue;
+            }
+            let tables = Table::of(inputs, None, dialect)?;
             plan.add(tables, |header, separator| {
                 header::nodes(header, labels, separator, dialect.id_type.as_ref()).map(Layout::Nodes)
             })?;
@@ -59,14 +65,23 @@ impl Plan {
         for argument in relationships {
             let (name, edge_type) = split_argument(argument);
             let edge_type = edge_type.map(str::to_owned);
-            let tables = Table::of(inputs(name)?, None, dialect)?;
+            let inputs = plan.named_inputs(name)?;
+            if plan.add_graphml(&inputs, dialect, |options| options.edge_type.clone_from(&edge_type))? {
+                continue;
+            }
+            let tables = Table::of(inputs, None, dialect)?;
             plan.add(tables, |header, separator| {
                 header::edges(header, edge_type, separator).map(Layout::Edges)
             })?;
         }
         match dir {
             Some(dir) if dir.is_dir() => plan.add_folder(dir, dialect)?,
-            Some(file) => plan.add_file(Input::of(file)?, dialect)?,
+            Some(file) => {
+                let input = plan.input(file)?;
+                if !plan.add_graphml(std::slice::from_ref(&input), dialect, |_| {})? {
+                    plan.add_file(input, dialect)?;
+                }
+            }
             None => {}
         }
         Ok(plan)
@@ -75,7 +90,8 @@ impl Plan {
     fn add_folder(&mut self, dir: &Path, dialect: &Dialect) -> Result<(), LoadError> {
         let (tables, mut others) = files::of_folder(dir)?;
         for path in tables {
-            self.add_tables(inputs_of(vec![path])?, dialect)?;
+            let inputs = self.inputs_of(&[path], dir)?;
+            self.add_tables(inputs, dialect)?;
         }
         if let Some(position) = others.iter().position(|path| path.ends_with(SCHEMA_FILE)) {
             self.notes.push(format!(
@@ -83,6 +99,7 @@ impl Plan {
                 others.remove(position).display()
             ));
         }
+        self.note_delta_log(&others);
         if !others.is_empty() {
             let names: Vec<String> = others.iter().map(|path| path.display().to_string()).collect();
             let names = names.join(", ");
@@ -94,16 +111,21 @@ impl Plan {
 
     /// Adds a file of any format.
     fn add_file(&mut self, input: Input, dialect: &Dialect) -> Result<(), LoadError> {
-        let has_json_lists = dialect.json_lists;
+        let options = graphml::Options {
+            has_json_lists: dialect.json_lists,
+            id_property: dialect.id_property.clone(),
+            id_type: dialect.id_type.clone(),
+            ..graphml::Options::default()
+        };
         let (name, syntax, declared) = match recognise(&input, dialect.encoding)? {
             FileKind::Csv | FileKind::Parquet => return self.add_tables(vec![input], dialect),
             FileKind::ApocJson => ("APOC's JSON", Syntax::ApocJson, None),
-            FileKind::GraphMl(declared) => ("GraphML", Syntax::GraphMl { has_json_lists }, declared),
+            FileKind::GraphMl(declared) => ("GraphML", Syntax::GraphMl(options), declared),
         };
-        if dialect.has_options_for_tables() {
+        if dialect.has_options_for_tables() || (syntax == Syntax::ApocJson && dialect.id_type.is_some()) {
             return Err(input.misunderstood(LayoutError::NotCsv(name)));
         }
-        self.notes.push(format!(
+        self.note(format!(
             "{name} has no types for dates, times and durations, so these are loaded as strings; {KEEPS_TYPES}"
         ));
         let document = Document {
@@ -114,6 +136,39 @@ impl Plan {
         self.node_documents.push(document.clone());
         self.edge_documents.push(document);
         Ok(())
+    }
+
+    /// Adds whole graphs, and changes their options. Returns false, and adds nothing, unless all files are GraphML.
+    ///
+    /// A file is loaded once, even if both `--nodes` and `--relationships` name it.
+    fn add_graphml(
+        &mut self,
+        inputs: &[Input],
+        dialect: &Dialect,
+        change: impl Fn(&mut graphml::Options),
+    ) -> Result<bool, LoadError> {
+        for input in inputs {
+            if !matches!(recognise(input, dialect.encoding)?, FileKind::GraphMl(_)) {
+                return Ok(false);
+            }
+        }
+        for input in inputs {
+            if !self
+                .node_documents
+                .iter()
+                .any(|document| document.input.is_at(&input.path))
+            {
+                self.add_file(input.clone(), dialect)?;
+            }
+            for document in self.node_documents.iter_mut().chain(&mut self.edge_documents) {
+                if document.input.is_at(&input.path)
+                    && let Syntax::GraphMl(options) = &mut document.syntax
+                {
+                    change(options);
+                }
+            }
+        }
+        Ok(!inputs.is_empty())
     }
 
     /// Adds files whose one header says what they hold.
@@ -128,7 +183,8 @@ impl Plan {
         let layouts = apoc_csv::layouts(&first.header, column);
         let (nodes, edges) = layouts.map_err(|problem| first.input.misunderstood(problem))?;
         self.notes.push(format!(
-            "APOC's CSV has few types or none, so its values are loaded as strings; {KEEPS_TYPES}"
+            "APOC's CSV has few types or none, so its values are loaded as strings, and empty strings are left out; \
+             {KEEPS_TYPES}"
         ));
         for (layout, is_empty) in [(Layout::Nodes(nodes), true), (Layout::Edges(edges), false)] {
             let mut tables = tables.clone();
@@ -168,22 +224,54 @@ impl Plan {
         })?;
         let dialect = dialect.or(&of_mapping);
         let dir = dir.unwrap_or(Path::new("."));
-        let tables = |file: &Path, header: &Option<Vec<String>>| {
+        let tables = |plan: &mut Plan, file: &Path, header: &Option<Vec<String>>| {
             let header = header.as_ref().map(|names| Header::from(names.as_slice()));
-            Table::of(inputs_of(files::fitting(&dir.join(file))?)?, header, &dialect)
+            let inputs = plan.inputs_of(&files::fitting(&dir.join(file))?, dir)?;
+            Table::of(unless_alone(inputs, &dir.join(file)), header, &dialect)
         };
         let mut plan = Plan::default();
         for file in &described.nodes {
-            plan.add(tables(&file.file, &file.header)?, |header, separator| {
+            let tables = tables(&mut plan, &file.file, &file.header)?;
+            plan.add_mapped(tables, |header, separator| {
+                let file = file.with_id_type(header, dialect.id_type.as_ref());
                 file.layout(header, separator).map(Layout::Nodes)
             })?;
         }
         for file in &described.relationships {
-            plan.add(tables(&file.file, &file.header)?, |header, separator| {
+            let tables = tables(&mut plan, &file.file, &file.header)?;
+            plan.add_mapped(tables, |header, separator| {
                 file.layout(header, separator).map(Layout::Edges)
             })?;
         }
         Ok(plan)
+    }
+
+    /// Adds files that a mapping describes, and says which of their columns have a type in the header.
+    fn add_mapped(
+        &mut self,
+        tables: Vec<Table>,
+        layout: impl FnOnce(&Header, char) -> Result<Layout, LayoutError>,
+    ) -> Result<(), LoadError> {
+        let Some(first) = tables.first() else {
+            return Ok(());
+        };
+        let layout = layout(&first.header, first.format.array_delimiter);
+        let columns = layout.iter().flat_map(|layout| &layout.shared().properties);
+        let typed = columns.filter(|column| column.key != first.header[column.index]);
+        let typed = Vec::from_iter(typed.map(|column| &first.header[column.index]));
+        if !typed.is_empty() {
+            self.note(format!(
+                "{}: these columns are read as NAME:TYPE, unless the mapping gives a type for the whole name: {}",
+                first.name(),
+                typed.join(", ")
+            ));
+        }
+        self.add(tables, |_, _| layout)
+    }
+
+    pub(super) fn has_graphml(&self) -> bool {
+        let is_graphml = |document: &Document| matches!(document.syntax, Syntax::GraphMl(_));
+        self.node_documents.iter().any(is_graphml)
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -205,31 +293,20 @@ impl Plan {
     /// Adds files that have one header.
     fn add(
         &mut self,
-        tables: Vec<Table>,
+        mut tables: Vec<Table>,
         layout: impl FnOnce(&Header, char) -> Result<Layout, LayoutError>,
     ) -> Result<(), LoadError> {
         let Some(first) = tables.first() else {
             return Ok(());
         };
         let layout = layout(&first.header, first.format.array_delimiter);
-        let layout = layout.map_err(|problem| first.input.misunderstood(problem))?;
-        let mut notation = first.notation.clone();
-        // The first may hold the header alone.
-        for table in tables.iter().take(2) {
-            let lists = table.sample(&layout.shared().properties, &mut notation)?;
-            if !lists.is_empty() && !notation.has_json_lists {
-                self.notes.push(format!(
-                    "{}: these properties hold lists or points as JSON, and are loaded as strings unless you add \
-                     --json-lists: {}",
-                    table.name(),
-                    lists.join(", ")
-                ));
-            }
+        let mut layout = layout.map_err(|problem| first.input.misunderstood(problem))?;
+        self.note_unused_partitions(first);
+        let name = first.name();
+        for note in survey::complete(&mut tables, &mut layout)? {
+            self.note(format!("{name}: {note}"));
         }
-        self.notes
-            .extend(recognised(first, &notation).map(|note| format!("{}: {note}", first.name())));
-        for mut table in tables {
-            table.notation = notation.clone();
+        for table in tables {
             match layout.clone() {
                 Layout::Nodes(layout) => self.nodes.push(Source { table, layout }),
                 Layout::Edges(layout) => self.edges.push(Source { table, layout }),
@@ -237,49 +314,16 @@ impl Plan {
         }
         Ok(())
     }
+
+    fn note(&mut self, note: String) {
+        if !self.notes.contains(&note) {
+            self.notes.push(note);
+        }
+    }
 }
 
 fn bytes_of<L>(sources: &[Source<L>], documents: &[Document]) -> u64 {
     let tables = sources.iter().map(|source| &source.table.input);
     let inputs = tables.chain(documents.iter().map(|document| &document.input));
     inputs.map(|input| input.bytes).sum()
-}
-
-/// What was concluded from the first lines of a file, for the user to check.
-fn recognised(table: &Table, notation: &Notation) -> impl Iterator<Item = String> {
-    let (said, header_line) = (&table.notation, u32::from(table.skipped_lines) + 1);
-    let has_commas = said.decimal.is_none() && notation.decimal == Some(Decimal::Comma);
-    let date_format = notation.date_format.as_ref().filter(|_| said.date_format.is_none());
-    let notes = [
-        (header_line > 1).then(|| format!("the lines above line {header_line} are skipped")),
-        has_commas.then(|| "numbers are read with decimal commas".to_owned()),
-        date_format.map(|format| format!("dates are read as {format}")),
-    ];
-    notes.into_iter().flatten()
-}
-
-fn inputs(name: &str) -> Result<Vec<Input>, LoadError> {
-    inputs_of(files::named(name)?)
-}
-
-fn inputs_of(files: Vec<std::path::PathBuf>) -> Result<Vec<Input>, LoadError> {
-    let parts = files.iter().map(|file| files::parts_of(file));
-    let parts = parts.collect::<Result<Vec<_>, _>>()?;
-    parts.iter().flatten().map(|file| Input::of(file)).collect()
-}
-
-/// `FILE`, `FILE=NAME`, or `NAME=FILE` as neo4j-admin takes it.
-fn split_argument(argument: &str) -> (&str, Option<&str>) {
-    let exists = |name: &str| {
-        let is_table = |parts: Vec<std::path::PathBuf>| parts[0].exists() && !parts[0].is_dir();
-        let is_file = |file: &std::path::PathBuf| name == "-" || files::parts_of(file).is_ok_and(is_table);
-        files::named(name).is_ok_and(|files| files.first().is_some_and(is_file))
-    };
-    match (argument.rsplit_once('='), argument.split_once('=')) {
-        _ if Path::new(argument).exists() => (argument, None),
-        (Some((path, _)), Some((name, files))) if !exists(path) && exists(files) => (files, Some(name)),
-        // Spark names folders `year=2024`.
-        (Some((path, name)), _) if !name.is_empty() && (exists(path) || !name.contains('/')) => (path, Some(name)),
-        _ => (argument, None),
-    }
 }

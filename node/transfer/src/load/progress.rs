@@ -1,5 +1,7 @@
 //! Shows how far a load is, by the bytes of its files, and which rows it leaves out.
 
+use std::collections::BTreeSet;
+
 use super::error::BadRow;
 use super::summary::{Summary, grouped};
 use kotoba_terminal::output::Format;
@@ -16,6 +18,9 @@ pub(super) struct Progress {
     bytes: u64,
     skipped: u64,
     lists: bool,
+    is_silent: bool,
+    /// The warnings so far. Their number is bounded for each file.
+    pub warnings: BTreeSet<String>,
 }
 
 impl Progress {
@@ -26,12 +31,25 @@ impl Progress {
             bytes: 0,
             skipped: 0,
             lists,
+            is_silent: false,
+            warnings: BTreeSet::new(),
         }
     }
 
     /// For a pass of which only a failure is of interest.
     pub(super) fn silent() -> Self {
-        Self::start(Format::Json, 0, false)
+        Progress {
+            is_silent: true,
+            ..Self::start(Format::Json, 0, false)
+        }
+    }
+
+    /// Shows a warning once, although a document is read twice.
+    pub(super) fn warn(&mut self, warning: String) {
+        if !self.is_silent && !self.warnings.contains(&warning) {
+            self.bar.say(&format!("warning: {warning}"));
+        }
+        self.warnings.insert(warning);
     }
 
     pub(super) fn say(&self, text: &str) {

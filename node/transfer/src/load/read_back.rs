@@ -15,7 +15,9 @@ pub(crate) const SCHEMA_FILE: &str = "schema.cypher";
 
 /// The value of a field in a column of that type; none where it is refused.
 pub(crate) fn value(column_type: &str, text: &str, separator: char) -> Option<Value> {
-    let (value_type, defaults) = header::column_type("", column_type).ok()?;
+    let (value_type, mut defaults) = header::column_type("", column_type).ok()?;
+    // A load assumes this if the first fields of a column are all in brackets.
+    defaults.has_brackets = true;
     Notation::default().read(&value_type, &defaults, text, separator).ok()
 }
 

@@ -3,6 +3,7 @@
 //! Nodes go in the order of their files. Relationships are sorted first: in the order of a file they fall on random keys, and the
 //! members would write a whole page for each end of each.
 
+use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -20,6 +21,7 @@ use super::ids::{Ids, Index, Ordinal};
 use super::layout::EdgeLayout;
 use super::limits;
 use super::plan::{Plan, Source};
+use super::remarks::Remarks;
 use super::rows::FileRows;
 use super::sender::Kind;
 use super::sort::BucketSort;
@@ -37,8 +39,8 @@ pub(super) enum Item {
     /// With the position of the load, in bytes of all its files.
     Batch(Batch, u64),
     Skipped(BadRow),
-    /// The last row of a file begins as the sums of a spreadsheet do.
-    MaybeSums(Place),
+    /// Something is left out, or may be read in another way than it was meant.
+    Warning(String),
     /// So many relationships are read, and none is sent yet.
     Sorting(u64),
 }
@@ -75,6 +77,8 @@ pub(super) struct Phase {
     /// In bytes of all files of the load.
     pub position: u64,
     pub open: OpenBatches,
+    /// The warnings about the table or the document that is being read.
+    pub remarks: Remarks,
 }
 
 /// A relationship while it is sorted: the number of its file, its line, the row.
@@ -86,9 +90,11 @@ impl Phase {
         let mut index = Index::default();
         let take = |phase: &mut Self, parsed: Parsed, place| phase.add(&parsed.row(), place);
         for Source { table, layout } in &plan.nodes {
-            let parse = |record: &StringRecord, rows: &mut FileRows| {
+            let parse = |record: &StringRecord, rows: &mut FileRows, remarks: &mut Remarks| {
                 let mut row = layout.row(record, &table.notation)?;
                 rows.complete(&layout.shared, record, &mut row.operation.properties)?;
+                rows.remark_on(&layout.shared, record, &table.notation, remarks);
+                rows.remark_on_labels(&layout.label_columns, record, layout.shared.array_delimiter, remarks);
                 node(row.operation, &layout.space, row.id.as_deref(), &mut index)
             };
             self.file(table, parse, take)?;
@@ -124,9 +130,10 @@ impl Phase {
         let mut files = Vec::new();
         for source @ Source { table, layout } in &plan.edges {
             check_header(source, ids)?;
-            let parse = |record: &StringRecord, rows: &mut FileRows| {
+            let parse = |record: &StringRecord, rows: &mut FileRows, remarks: &mut Remarks| {
                 let mut operation = layout.row(record, &table.notation, ids)?;
                 rows.complete(&layout.shared, record, &mut operation.properties)?;
+                rows.remark_on(&layout.shared, record, &table.notation, remarks);
                 edge(operation, partitions)
             };
             self.file(table, parse, |phase, parsed, place| {
@@ -188,19 +195,22 @@ impl Phase {
     fn file(
         &mut self,
         table: &Table,
-        mut parse: impl FnMut(&StringRecord, &mut FileRows) -> Result<Parsed, RowError>,
+        mut parse: impl FnMut(&StringRecord, &mut FileRows, &mut Remarks) -> Result<Parsed, RowError>,
         mut take: impl FnMut(&mut Self, Parsed, Place) -> Result<(), LoadError>,
     ) -> Result<(), LoadError> {
         let (begin, read) = (self.position, Arc::<AtomicU64>::default());
         let mut rows = table.rows(&read)?;
         let (mut record, file) = (StringRecord::new(), table.name());
         let (mut is_first, mut sums) = (true, None);
+        if table.is_first {
+            self.remarks = Remarks::default();
+        }
         loop {
             let next = rows.next(&mut record);
             let (line, parsed) = match next.map_err(|source| table.input.unreadable(source))? {
                 Next::End => break,
                 Next::Bad { line, problem } => (line, Err(problem.into())),
-                Next::Row { line } if !table.is_parquet && record == *table.header => {
+                Next::Row { line } if table.is_header(&record) => {
                     match is_first && !table.has_header {
                         // Each part of a table that was written in parts may have its header.
                         true => continue,
@@ -210,11 +220,12 @@ impl Phase {
                 Next::Row { line } if table.is_decoded() && has_replacement(&record) => {
                     (line, Err(RowError::NotEncoded))
                 }
-                Next::Row { line } => (line, parse(&record, &mut rows)),
+                Next::Row { line } => (line, parse(&record, &mut rows, &mut self.remarks)),
             };
             is_first = false;
             sums = (parsed.is_ok() && begins_like_sums(&record)).then_some(line);
             self.position = begin + read.load(Ordering::Relaxed);
+            self.warn(format_args!("{file}:{line}"))?;
             let file = file.clone();
             match parsed {
                 Ok(parsed) => take(self, parsed, Place { file, line })?,
@@ -222,7 +233,10 @@ impl Phase {
             }
         }
         self.position = begin + table.input.bytes;
-        sums.map_or(Ok(()), |line| self.send(Item::MaybeSums(Place { file, line })))
+        sums.map_or(Ok(()), |line| {
+            let warning = format!("{file}:{line} may be a row of totals; it is loaded like any other row");
+            self.send(Item::Warning(warning))
+        })
     }
 
     fn document(
@@ -234,7 +248,13 @@ impl Phase {
     ) -> Result<(), LoadError> {
         let (begin, read) = (self.position, Arc::<AtomicU64>::default());
         let (mut entities, file) = (document.open(kind, &read)?, document.name());
-        while let Some((line, entity)) = entities.next().map_err(|source| document.input.unreadable(source))? {
+        self.remarks = Remarks::default();
+        loop {
+            let next = entities.next(&mut self.remarks);
+            self.warn(format_args!("{file}"))?;
+            let Some((line, entity)) = next.map_err(|source| document.input.unreadable(source))? else {
+                break;
+            };
             self.position = begin + read.load(Ordering::Relaxed);
             let file = file.clone();
             match entity.and_then(&mut parse) {
@@ -256,6 +276,14 @@ impl Phase {
     fn flush(&mut self) -> Result<(), LoadError> {
         while let Some(batch) = self.open.take_largest() {
             self.send(Item::Batch(batch, self.position))?;
+        }
+        Ok(())
+    }
+
+    /// Hands over the warnings that have arisen at a place.
+    fn warn(&mut self, place: fmt::Arguments) -> Result<(), LoadError> {
+        for warning in self.remarks.take() {
+            self.send(Item::Warning(format!("{place}: {warning}")))?;
         }
         Ok(())
     }

@@ -9,11 +9,26 @@ use kotoba_proto::v1::value::Kind;
 use kotoba_proto::value::{Properties, ValueType, to_json};
 
 use super::error::RowError;
-use super::field::Notation;
-use super::layout::{Column, Shared};
+use super::field::{Notation, warning};
+use super::layout::{Column, LabelColumn, Shared};
 use super::parquet::ParquetRows;
+use super::remarks::Remarks;
+use super::spaces;
 
-pub(super) type TextRows = Rows<Box<dyn Read + Send>>;
+pub(super) struct TextRows {
+    pub rows: Rows<Box<dyn Read + Send>>,
+    pub keeps_spaces: bool,
+}
+
+impl TextRows {
+    pub(super) fn next(&mut self, record: &mut StringRecord) -> io::Result<Next> {
+        if self.keeps_spaces {
+            spaces::next(&mut self.rows, record)
+        } else {
+            self.rows.next(record)
+        }
+    }
+}
 
 pub(super) enum FileRows {
     Text(TextRows, Option<RowFilter>),
@@ -25,6 +40,15 @@ pub(super) enum FileRows {
 pub(super) struct RowFilter {
     pub column: usize,
     pub is_empty: bool,
+}
+
+impl RowFilter {
+    /// Returns whether a selected row has values in the columns of the rows that are not selected.
+    fn has_values_of_other_kind(self, record: &StringRecord) -> bool {
+        let is_foreign = |index: usize| (index >= self.column) == self.is_empty;
+        let mut fields = record.iter().enumerate();
+        fields.any(|(index, text)| is_foreign(index) && !text.is_empty())
+    }
 }
 
 impl FileRows {
@@ -47,6 +71,49 @@ impl FileRows {
         }
     }
 
+    /// Returns whether a field of the last row had quotes in a text file.
+    pub(super) fn was_quoted(&self, index: usize) -> bool {
+        matches!(self, FileRows::Text(text, _) if text.rows.was_quoted(index))
+    }
+
+    /// Warns of the properties of the last row that may not be loaded as their writer meant them.
+    pub(super) fn remark_on(&self, shared: &Shared, record: &StringRecord, notation: &Notation, remarks: &mut Remarks) {
+        // APOC quotes every field, and the plan has a note about its empty strings.
+        let is_of_apoc = matches!(self, FileRows::Text(_, Some(_)));
+        if let FileRows::Text(_, Some(filter)) = self
+            && filter.has_values_of_other_kind(record)
+        {
+            remarks.add("a node has values after the column _start, or a relationship before it; these are left out");
+        }
+        for column in &shared.properties {
+            let text = &record[column.index];
+            let is_string = column.value_type == ValueType::String && !column.defaults.is_verbatim;
+            let warning = notation
+                .warning(&column.value_type, &column.defaults, text)
+                .or_else(|| {
+                    let is_quoted_string = is_string && !is_of_apoc && self.was_quoted(column.index);
+                    is_quoted_string.then(|| warning::about_quoted(text)).flatten()
+                });
+            if let Some(warning) = warning {
+                remarks.add_about("column", &column.key, warning);
+            }
+        }
+    }
+
+    /// Warns if a field of the last row is not taken as one label, although it has no separator.
+    pub(super) fn remark_on_labels(
+        &self,
+        columns: &[LabelColumn],
+        record: &StringRecord,
+        separator: char,
+        remarks: &mut Remarks,
+    ) {
+        let has_other_form = |column: &LabelColumn| column.in_other_form(&record[column.index], separator).is_some();
+        if matches!(self, FileRows::Text(..)) && columns.iter().any(has_other_form) {
+            remarks.add("a field of labels that begins with a colon, or is in brackets, is read as a list of labels");
+        }
+    }
+
     /// Adds the properties of the last row that its texts do not give: empty values, and the typed values of Parquet.
     pub(super) fn complete(
         &mut self,
@@ -54,10 +121,13 @@ impl FileRows {
         record: &StringRecord,
         properties: &mut Properties,
     ) -> Result<(), RowError> {
+        if let FileRows::Parquet(rows) = self {
+            rows.check_names()?;
+        }
         for column in &shared.properties {
             let text = &record[column.index];
             let value = match self {
-                FileRows::Text(rows, _)
+                FileRows::Text(TextRows { rows, .. }, _)
                     if column.defaults.is_verbatim && text.is_empty() && rows.was_quoted(column.index) =>
                 {
                     let empty =
@@ -118,6 +188,8 @@ fn has_type(value: &Value, value_type: &ValueType) -> bool {
         | (Some(Kind::LocalDateTime(_)), ValueType::LocalDateTime)
         | (Some(Kind::DateTime(_)), ValueType::DateTime)
         | (Some(Kind::Duration(_)), ValueType::Duration)
+        | (Some(Kind::Time(_)), ValueType::Time)
+        | (Some(Kind::Null(_)), _)
         | (_, ValueType::Json) => true,
         _ => false,
     }

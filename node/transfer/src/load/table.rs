@@ -1,23 +1,21 @@
 //! One file as a table: how its text becomes fields, and the names of its columns.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
 use csv::StringRecord;
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
-use kotoba_proto::value::ValueType;
 
-use super::dialect::{Dialect, Format, lines_above_header};
-use super::document::apoc_json;
+use super::dialect::{Dialect, Format, Quote, lines_above_header};
 use super::error::{LayoutError, LoadError, RowError};
 use super::field::Notation;
 use super::file_kind::{FileKind, recognise};
 use super::header;
 use super::input::Input;
-use super::layout::Column;
 use super::parquet::ParquetRows;
+use super::parquet::parts::{self, Columns, Part};
 use super::rows::{FileRows, RowFilter, TextRows};
+use super::spaces::DoubledBackslashes;
 use kotoba_import::rows::{Next, Rows};
 
 /// The names of the columns.
@@ -34,7 +32,10 @@ pub(super) struct Table {
     pub skipped_lines: u16,
     pub notation: Notation,
     pub filter: Option<RowFilter>,
-    pub is_parquet: bool,
+    /// This is set for a Parquet file, with the columns of its whole table.
+    pub parquet: Option<(Part, Arc<Columns>)>,
+    /// True for the first of the files that share a header.
+    pub is_first: bool,
     encoding: Option<&'static Encoding>,
 }
 
@@ -57,6 +58,7 @@ impl Table {
             None => read_header(first, &mut rows)?,
         });
         let named_delimiter = header::array_delimiter(&header).map_err(|problem| first.misunderstood(problem))?;
+        format.keeps_spaces = dialect.keep_spaces && format.quote != Quote::None;
         format.array_delimiter = named_delimiter.unwrap_or(format.array_delimiter);
         let notation = Notation {
             // Spreadsheets divide columns by semicolons where the comma is taken.
@@ -71,7 +73,8 @@ impl Table {
             skipped_lines: if at == 0 { skipped_lines } else { 0 },
             notation: notation.clone(),
             filter: None,
-            is_parquet: false,
+            parquet: None,
+            is_first: at == 0,
             encoding: dialect.encoding,
         };
         Ok(inputs.into_iter().enumerate().map(table).collect())
@@ -83,49 +86,57 @@ impl Table {
             array_delimiter: dialect.array_delimiter.unwrap_or(Format::default().array_delimiter),
             ..Format::default()
         };
-        let columns_of = |input: &Input| open_parquet(input, format, &Arc::default()).map(|rows| rows.header());
-        let (first, columns) = (inputs[0].path.display().to_string(), columns_of(&inputs[0])?);
-        let header = Arc::new(names.unwrap_or_else(|| columns.clone()));
-        let table = |input: Input| {
-            if recognise(&input, None)? != FileKind::Parquet || columns_of(&input)? != columns {
-                return Err(input.misunderstood(LayoutError::OtherColumns(first.clone())));
-            }
-            if header.len() != columns.len() {
-                let (found, expected) = (columns.len(), header.len());
-                return Err(input.misunderstood(LayoutError::Header(RowError::Fields { found, expected })));
-            }
-            Ok(Table {
-                input,
-                format,
-                header: header.clone(),
-                has_header: false,
-                skipped_lines: 0,
-                notation: notation_of(dialect),
-                filter: None,
-                is_parquet: true,
-                encoding: None,
-            })
+        let (columns, parts) = parts::describe(&inputs)?;
+        let mut header = names.unwrap_or_default();
+        if ![0, columns.stored_count, columns.names.len()].contains(&header.len()) {
+            let problem = RowError::Fields {
+                found: columns.names.len(),
+                expected: header.len(),
+            };
+            return Err(inputs[0].misunderstood(LayoutError::Header(problem)));
+        }
+        header.extend(&columns.names[header.len()..]);
+        let header = Arc::new(header);
+        let columns = Arc::new(columns);
+        let table = |(at, (input, part))| Table {
+            input,
+            format,
+            header: header.clone(),
+            has_header: false,
+            skipped_lines: 0,
+            notation: notation_of(dialect),
+            filter: None,
+            parquet: Some((part, columns.clone())),
+            is_first: at == 0,
+            encoding: None,
         };
-        inputs.into_iter().map(table).collect()
+        Ok(inputs.into_iter().zip(parts).enumerate().map(table).collect())
     }
 
     /// Its rows behind the header; `count` grows by the bytes that are read.
     pub(super) fn rows(&self, count: &Arc<AtomicU64>) -> Result<FileRows, LoadError> {
-        if self.is_parquet {
-            return Ok(FileRows::Parquet(Box::new(open_parquet(
-                &self.input,
-                self.format,
-                count,
-            )?)));
+        if let Some((part, _)) = &self.parquet {
+            let rows = ParquetRows::open(self.input.file()?, part.clone(), count.clone());
+            let rows = rows.map_err(|source| self.input.unreadable(source))?;
+            return Ok(FileRows::Parquet(Box::new(rows)));
         }
+        let keeps_spaces = self.format.keeps_spaces;
         let known = Dialect {
             delimiter: Some(char::from(self.format.delimiter)),
             array_delimiter: Some(self.format.array_delimiter),
             quote: Some(self.format.quote),
+            keep_spaces: keeps_spaces,
             skip_lines: Some(self.skipped_lines),
             ..Dialect::default()
         };
-        let mut rows = Rows::new(self.input.text(self.encoding, count)?, self.format.into());
+        let mut text = self.input.text(self.encoding, count)?;
+        if keeps_spaces {
+            text = Box::new(DoubledBackslashes::new(text));
+        }
+        let mut rows = TextRows {
+            rows: Rows::new(text, self.format.into()),
+            keeps_spaces,
+        };
         begin(&self.input, &mut rows, &known)?;
         if self.has_header {
             read_header(&self.input, &mut rows)?;
@@ -133,27 +144,14 @@ impl Table {
         Ok(FileRows::Text(rows, self.filter))
     }
 
-    /// Completes a notation by what the first rows show. Returns the keys of the strings that all hold lists as JSON.
-    pub(super) fn sample(&self, columns: &[Column], notation: &mut Notation) -> Result<Vec<String>, LoadError> {
-        const SAMPLED_ROWS: usize = 10_000;
-        let (mut rows, mut record) = (self.rows(&Arc::default())?, StringRecord::new());
-        let mut has_only_lists = BTreeMap::new();
-        for _ in 0..SAMPLED_ROWS {
-            // The load itself reports what is wrong with a row.
-            let Ok(Next::Row { .. }) = rows.next(&mut record) else {
-                break;
-            };
-            for column in columns {
-                let text = record.get(column.index).unwrap_or_default();
-                notation.learn(&column.value_type, text);
-                if column.value_type == ValueType::String && !text.is_empty() {
-                    let is_list = has_only_lists.entry(&column.key).or_insert(true);
-                    *is_list = *is_list && apoc_json::list_or_point(text).is_some();
-                }
-            }
-        }
-        has_only_lists.retain(|_, is_list| *is_list);
-        Ok(has_only_lists.into_keys().cloned().collect())
+    /// Returns whether a row of a text file repeats the header.
+    pub(super) fn is_header(&self, record: &StringRecord) -> bool {
+        let is_equal = if self.format.keeps_spaces {
+            record.iter().map(str::trim).eq(self.header.iter().map(str::trim))
+        } else {
+            *record == *self.header
+        };
+        is_equal && self.parquet.is_none()
     }
 
     pub(super) fn name(&self) -> Arc<str> {
@@ -177,19 +175,24 @@ fn notation_of(dialect: &Dialect) -> Notation {
     }
 }
 
-fn open_parquet(input: &Input, format: Format, count: &Arc<AtomicU64>) -> Result<ParquetRows, LoadError> {
-    ParquetRows::open(input.file()?, format.array_delimiter, count.clone()).map_err(|source| input.unreadable(source))
-}
-
+/// Opens a text file at its header, whose names never have spaces around them.
 fn open(input: &Input, dialect: &Dialect) -> Result<(TextRows, Format, u16), LoadError> {
     let text = input.text(dialect.encoding, &Arc::default())?;
-    let mut rows = Rows::new(text, Format::default().into());
-    let (format, skipped_lines) = begin(input, &mut rows, dialect)?;
+    let mut rows = TextRows {
+        rows: Rows::new(text, Format::default().into()),
+        keeps_spaces: false,
+    };
+    let trimming = Dialect {
+        keep_spaces: false,
+        ..dialect.clone()
+    };
+    let (format, skipped_lines) = begin(input, &mut rows, &trimming)?;
     Ok((rows, format, skipped_lines))
 }
 
 /// Goes to the header; gives the format, and the number of lines above the header.
-fn begin(input: &Input, rows: &mut TextRows, dialect: &Dialect) -> Result<(Format, u16), LoadError> {
+fn begin(input: &Input, text: &mut TextRows, dialect: &Dialect) -> Result<(Format, u16), LoadError> {
+    let rows = &mut text.rows;
     let unreadable = |source| input.unreadable(source);
     let beginning = rows.beginning().map_err(unreadable)?;
     let skipped_lines = dialect.skip_lines.unwrap_or_else(|| lines_above_header(beginning));

@@ -3,17 +3,21 @@
 //! The formats differ only in the lists and maps around the objects of the entities. This reader finds the text of one such
 //! object at a time, so a file of any size is read in little memory.
 
+use std::collections::BTreeMap;
 use std::io::{self, BufRead};
 
 use kotoba_proto::v1::value::Kind as ValueKind;
 use kotoba_proto::v1::{CreateNode, Point, Value};
 use kotoba_proto::value::{Properties, from_json};
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::{Map, Value as Json};
 
 use super::lines::Lines;
 use super::{Entity, Found, Reader, invalid};
 use crate::load::error::RowError;
+use crate::load::field::warning::{LARGE_INTEGER, has_large_integer};
+use crate::load::remarks::Remarks;
 use crate::load::sender::Kind;
 
 /// APOC puts at most a map and another map or a list around an entity.
@@ -28,6 +32,8 @@ enum Object {
         labels: Vec<String>,
         #[serde(default)]
         properties: Map<String, Json>,
+        #[serde(flatten)]
+        others: BTreeMap<String, IgnoredAny>,
     },
     Relationship {
         label: String,
@@ -35,6 +41,8 @@ enum Object {
         end: End,
         #[serde(default)]
         properties: Map<String, Json>,
+        #[serde(flatten)]
+        others: BTreeMap<String, IgnoredAny>,
     },
 }
 
@@ -154,6 +162,16 @@ impl Objects {
         }
     }
 
+    /// Warns of what is lost of the last object. The other keys are those that the reader does not use.
+    fn remark_on(&self, other_keys: &BTreeMap<String, IgnoredAny>, remarks: &mut Remarks) {
+        for key in other_keys.keys().filter(|key| *key != "id") {
+            remarks.add_about("key", key, "it is left out, because it is not among the properties");
+        }
+        if has_large_integer(&self.object) {
+            remarks.add(LARGE_INTEGER);
+        }
+    }
+
     fn cut_short(&self) -> io::Error {
         invalid(format!(
             "the JSON is not complete at its end in line {}: export it again",
@@ -173,7 +191,7 @@ fn outer_depth(beginning: &[u8]) -> usize {
 }
 
 impl Reader for Objects {
-    fn next(&mut self) -> io::Result<Option<Found>> {
+    fn next(&mut self, remarks: &mut Remarks) -> io::Result<Option<Found>> {
         loop {
             self.text.begin_entity();
             if !self.find_object()? {
@@ -182,7 +200,16 @@ impl Reader for Objects {
             let line = self.text.line;
             self.read_object()?;
             let entity = match (serde_json::from_slice(&self.object), self.kind) {
-                (Ok(Object::Node { id, labels, properties }), Kind::Nodes) => {
+                (
+                    Ok(Object::Node {
+                        id,
+                        labels,
+                        properties,
+                        others,
+                    }),
+                    Kind::Nodes,
+                ) => {
+                    self.remark_on(&others, remarks);
                     let properties = properties_of(properties);
                     let (id, node) = (id.into(), CreateNode { labels, properties });
                     Ok(Entity::Node { id, node })
@@ -193,13 +220,17 @@ impl Reader for Objects {
                         start,
                         end,
                         properties,
+                        others,
                     }),
                     Kind::Edges,
-                ) => Ok(Entity::Edge {
-                    ends: [start.id.into(), end.id.into()],
-                    edge_type: label,
-                    properties: properties_of(properties),
-                }),
+                ) => {
+                    self.remark_on(&others, remarks);
+                    Ok(Entity::Edge {
+                        ends: [start.id.into(), end.id.into()],
+                        edge_type: label,
+                        properties: properties_of(properties),
+                    })
+                }
                 // A bad object is reported once, with the nodes.
                 (Err(error), Kind::Nodes) => Err(RowError::Entity(format!(
                     "this JSON is neither a node nor a relationship of apoc.export.json: {error}"
@@ -241,8 +272,9 @@ fn point(json: &Json) -> Option<Value> {
         "wgs-84-3d" => (4979, ["longitude", "latitude", "height"]),
         _ => return None,
     };
+    let is_other = |(key, json): (&String, &Json)| !json.is_null() && !["crs", x, y, z].contains(&key.as_str());
+    let has_other_keys = json.as_object()?.iter().any(is_other) || !(json[z].is_null() || json[z].is_number());
     let (x, y, z) = (json[x].as_f64()?, json[y].as_f64()?, json[z].as_f64());
-    let has_other_keys = json.as_object()?.len() > 4;
     let is_spatial = matches!(srid, 9157 | 4979);
     (!has_other_keys && z.is_some() == is_spatial).then(|| ValueKind::Point(Point { srid, x, y, z }).into())
 }

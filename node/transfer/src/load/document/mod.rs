@@ -3,7 +3,7 @@
 //! A document may hold both kinds in any order. It is read once for its nodes, and once more for its relationships.
 
 pub(super) mod apoc_json;
-mod graphml;
+pub(super) mod graphml;
 mod lines;
 pub(super) mod spool;
 
@@ -18,6 +18,7 @@ use kotoba_proto::value::Properties;
 
 use super::error::{LoadError, RowError};
 use super::input::Input;
+use super::remarks::Remarks;
 use super::sender::Kind;
 
 #[derive(Clone, Debug)]
@@ -27,10 +28,10 @@ pub(super) struct Document {
     pub encoding: Option<&'static Encoding>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Syntax {
     ApocJson,
-    GraphMl { has_json_lists: bool },
+    GraphMl(graphml::Options),
     Spool,
 }
 
@@ -53,7 +54,7 @@ pub(super) type Found = (u64, Result<Entity, RowError>);
 
 /// An error means that the rest of the file cannot be read.
 pub(super) trait Reader {
-    fn next(&mut self) -> io::Result<Option<Found>>;
+    fn next(&mut self, remarks: &mut Remarks) -> io::Result<Option<Found>>;
 }
 
 impl Document {
@@ -69,9 +70,9 @@ impl Document {
     pub(super) fn open(&self, kind: Kind, count: &Arc<AtomicU64>) -> Result<Box<dyn Reader>, LoadError> {
         let text =
             || lines::Lines::new(self.input.text(self.encoding, count)?).map_err(|error| self.input.unreadable(error));
-        Ok(match self.syntax {
+        Ok(match &self.syntax {
             Syntax::ApocJson => Box::new(apoc_json::Objects::new(text()?, kind)),
-            Syntax::GraphMl { has_json_lists } => Box::new(graphml::Elements::new(text()?, kind, has_json_lists)),
+            Syntax::GraphMl(options) => Box::new(graphml::Elements::new(text()?, kind, options.clone())),
             Syntax::Spool => Box::new(spool::Records::new(self.input.file()?, count.clone())),
         })
     }

@@ -16,6 +16,7 @@ use prost::Message;
 use zstd::bulk::Compressor;
 
 use super::{Entity, Found, Reader, invalid};
+use crate::load::remarks::Remarks;
 
 const BLOCK_BYTES: usize = 1 << 20;
 /// The last row of a block begins below its size. A message can take several times the canonical form of its entity.
@@ -100,7 +101,7 @@ fn damaged(cause: impl std::fmt::Display) -> io::Error {
 }
 
 impl Reader for Records {
-    fn next(&mut self) -> io::Result<Option<Found>> {
+    fn next(&mut self, _: &mut Remarks) -> io::Result<Option<Found>> {
         if self.block.is_empty() {
             self.block = self.read_block().map_err(damaged)?;
         }
@@ -135,7 +136,7 @@ mod tests {
 
     fn count_rows(path: &Path) -> io::Result<usize> {
         let mut records = Records::new(File::open(path)?, Arc::default());
-        let all = std::iter::from_fn(|| records.next().transpose());
+        let all = std::iter::from_fn(|| records.next(&mut Remarks::default()).transpose());
         all.collect::<io::Result<Vec<_>>>().map(|all| all.len())
     }
 

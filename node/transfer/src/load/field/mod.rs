@@ -2,14 +2,18 @@
 //!
 //! A spelling that has one meaning is read. One that has two, as `1,250` and `01/02/2024` have, needs a setting, which the error names.
 
+pub(super) mod brackets;
+mod interval;
+mod list;
 mod number;
 pub(super) mod options;
 mod tagged;
 mod temporal;
 pub(super) mod typed_json;
+pub(super) mod warning;
 
 use bytes::Bytes;
-use kotoba_graph::limits::{MAX_ELEMENTS, MAX_ENTITY_BYTES};
+use kotoba_graph::limits::MAX_ENTITY_BYTES;
 use kotoba_proto::v1::Value;
 use kotoba_proto::value::ValueType;
 pub(super) use number::Decimal;
@@ -48,6 +52,8 @@ pub(super) struct Defaults {
     pub is_typed: bool,
     /// True if `""` is an empty value, and if a whole number in a list of floats stays an integer.
     pub is_verbatim: bool,
+    /// True if a list of strings is in brackets even where its elements have no quotes, as in `[a, b]`.
+    pub has_brackets: bool,
     /// If this is set, it is the type of the column, whose `ValueType` is then `Json`.
     pub tagged: Option<TaggedType>,
 }
@@ -85,6 +91,9 @@ impl Notation {
             ));
         }
         if let Some(tagged) = defaults.tagged {
+            if let Some(vector) = list::vector_in_brackets(tagged, text) {
+                return vector;
+            }
             let has_commas = self.decimal == Some(Decimal::Comma) && separator != ',';
             return tagged.read(&text.replace(',', if has_commas { "." } else { "," }), separator);
         }
@@ -93,14 +102,7 @@ impl Notation {
             let list = may_be_list.then(|| apoc_json::list_or_point(text)).flatten();
             return list.map_or_else(|| self.scalar(value_type, defaults, text), Ok);
         };
-        if text.is_empty() {
-            return Ok(Value::list([]));
-        }
-        if text.split(separator).nth(MAX_ELEMENTS).is_some() {
-            return Err(format!("the list has more than {MAX_ELEMENTS} elements"));
-        }
-        let elements = text.split(separator).map(|part| self.scalar(element, defaults, part));
-        Ok(Value::list(elements.collect::<Result<Vec<_>, _>>()?))
+        self.list(element, defaults, text, separator)
     }
 
     fn scalar(&self, value_type: &ValueType, defaults: &Defaults, whole: &str) -> Result<Value, String> {
@@ -123,7 +125,10 @@ impl Notation {
             }
             ValueType::Point => return point(text, defaults),
             ValueType::Json if defaults.is_typed => return typed_json::resolve(&parse(value_type, text)?),
-            ValueType::Null | ValueType::Bytes | ValueType::Duration | ValueType::Json | ValueType::List(_) => None,
+            ValueType::Duration => interval::iso(text),
+            // PostgreSQL writes this prefix before the digits.
+            ValueType::Bytes => text.strip_prefix(r"\x").map(str::to_owned),
+            ValueType::Null | ValueType::Json | ValueType::List(_) => None,
         };
         let read = plain.and_then(|plain| value_type.parse(&plain, ';').ok());
         read.map_or_else(|| parse(value_type, text), Ok)

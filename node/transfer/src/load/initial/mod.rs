@@ -26,7 +26,7 @@ use super::progress::Progress;
 use super::reader::BadRows;
 use super::summary::Summary;
 use super::{CONCURRENCY, LoadArgs};
-use kotoba_terminal::output::{Format, Output};
+use kotoba_terminal::output::{Format, Output, note};
 use kotoba_terminal::shown::Shown;
 use kotoba_terminal::{CliError, ClientArgs};
 
@@ -90,7 +90,12 @@ pub(super) async fn fill(
             .is_some_and(|begun| begun.backup_id == earlier.backup_id)
     };
     let prepared = match earlier.filter(has_begun) {
-        Some(earlier) => Ok(earlier),
+        Some(earlier) => {
+            note(
+                "resuming with the graph that an earlier run has prepared; the files and the options are not read again",
+            );
+            Ok(earlier)
+        }
         None if is_written => Err(already_written(status.restore.as_ref())),
         None => prepare(reading, &folder, status.cluster_id.clone(), format).await,
     };

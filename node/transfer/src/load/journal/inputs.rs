@@ -4,10 +4,13 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use crate::load::document::{Document, Syntax};
 use crate::load::plan::{Plan, Source};
 
-/// Changes where rows are put into batches in another way than before.
-const BATCHING: u32 = 2;
+/// The version of the way from files to batches. It changes if a file gives other rows, or rows give other batches.
+const BATCHING: u32 = 3;
+/// The version for the spools of `kotoba migrate`, which do not depend on how other files are read.
+const SPOOL_BATCHING: u32 = 2;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(in crate::load) struct Inputs {
@@ -20,7 +23,7 @@ pub(in crate::load) struct Inputs {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Input {
     path: String,
-    /// Hash of what its columns mean, from its header and the mapping.
+    /// Hash of what its columns mean, from its header, the mapping and the options.
     meaning: [u8; 16],
 }
 
@@ -48,7 +51,7 @@ impl fmt::Display for Changed {
             Changed::Meaning { path } => {
                 write!(
                     f,
-                    "the header of {path}, or its mapping, was changed; change it back, {ANEW}"
+                    "the header of {path}, its mapping, or an option for it was changed; change it back, {ANEW}"
                 )
             }
         }
@@ -59,18 +62,13 @@ impl Inputs {
     pub(in crate::load) fn of(plan: &Plan, batch_rows: usize) -> Self {
         let nodes = plan.nodes.iter().map(input);
         let edges = plan.edges.iter().map(input);
-        let documents = plan
-            .node_documents
-            .iter()
-            .chain(&plan.edge_documents)
-            .map(|document| Input {
-                path: document.name().to_string(),
-                meaning: [0; 16],
-            });
+        let documents = plan.node_documents.iter().chain(&plan.edge_documents);
+        let is_spool = |document: &Document| document.syntax == Syntax::Spool;
+        let has_spools = documents.clone().any(is_spool);
         Inputs {
-            batching: BATCHING,
+            batching: if has_spools { SPOOL_BATCHING } else { BATCHING },
             batch_rows: batch_rows as u64,
-            files: nodes.chain(edges).chain(documents).collect(),
+            files: nodes.chain(edges).chain(documents.map(document_input)).collect(),
         }
     }
 
@@ -106,11 +104,65 @@ impl Input {
 
 fn input<L: fmt::Debug>(source: &Source<L>) -> Input {
     let table = &source.table;
-    let described = format!("{:?} {:?} {:?}", source.layout, table.format, table.has_header);
-    let mut meaning = [0; 16];
-    meaning.copy_from_slice(&blake3::hash(described.as_bytes()).as_bytes()[..16]);
+    let partitions = &table.input.partitions;
+    let described = format!(
+        "{:?} {:?} {:?} {partitions:?}",
+        source.layout, table.format, table.has_header
+    );
     Input {
         path: table.input.path.display().to_string(),
-        meaning,
+        meaning: hash(&described),
+    }
+}
+
+fn document_input(document: &Document) -> Input {
+    Input {
+        path: document.name().to_string(),
+        meaning: match &document.syntax {
+            Syntax::GraphMl(options) => hash(&format!("{options:?}")),
+            Syntax::ApocJson | Syntax::Spool => [0; 16],
+        },
+    }
+}
+
+fn hash(described: &str) -> [u8; 16] {
+    let mut meaning = [0; 16];
+    meaning.copy_from_slice(&blake3::hash(described.as_bytes()).as_bytes()[..16]);
+    meaning
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::load::tests::files;
+    use crate::load::writers_tests::plan_in;
+
+    #[test]
+    fn a_load_resumes_only_with_the_options_that_it_began_with() {
+        let folder = files(&[("n.csv", "id:ID\n1\n"), ("g.graphml", "<graphml><graph/></graphml>")]);
+        let inputs = |command| Inputs::of(&plan_in(folder.path(), command).unwrap(), 10);
+        for (before, now) in [
+            ("@n.csv", "@n.csv --keep-spaces"),
+            ("@g.graphml", "@g.graphml --id-property name"),
+            ("@g.graphml", "@g.graphml --id-property none"),
+            ("@g.graphml", "@g.graphml --id-type int"),
+            ("@g.graphml", "--nodes @g.graphml=Town"),
+            ("@g.graphml", "--relationships @g.graphml=ROAD"),
+        ] {
+            assert_eq!(inputs(now).check(&inputs(now)), Ok(()));
+            let changed = inputs(before).check(&inputs(now));
+            assert!(matches!(changed, Err(Changed::Meaning { .. })), "{now}");
+        }
+    }
+
+    #[test]
+    fn a_load_of_a_release_that_read_files_in_another_way_does_not_resume() {
+        let folder = files(&[("n.csv", "id:ID\n1\n")]);
+        let now = Inputs::of(&plan_in(folder.path(), "@n.csv").unwrap(), 10);
+        let released = Inputs {
+            batching: 2,
+            ..now.clone()
+        };
+        assert_eq!(released.check(&now), Err(Changed::Version));
     }
 }

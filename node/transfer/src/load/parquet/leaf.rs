@@ -41,7 +41,7 @@ pub(super) struct Levels {
 }
 
 impl Leaf {
-    pub(super) fn open(group: &dyn RowGroupReader, position: usize) -> Result<Self> {
+    pub(super) fn open(group: &dyn RowGroupReader, position: usize, meaning: Meaning) -> Result<Self> {
         let column = group.metadata().column(position).column_descr_ptr();
         let batch_values = Arc::<AtomicU64>::default();
         let pages = CountedPages {
@@ -50,7 +50,7 @@ impl Leaf {
         };
         Ok(Leaf {
             reader: get_column_reader(column.clone(), Box::new(pages)),
-            meaning: Meaning::of(&column),
+            meaning,
             batch_values,
             batch: Batch {
                 column,
@@ -65,12 +65,12 @@ impl Leaf {
 
     pub(super) fn read_batch(&mut self, rows: usize) -> Result<()> {
         self.batch_values.store(0, Ordering::Relaxed);
-        let (batch, meaning) = (&mut self.batch, self.meaning);
+        let Leaf { batch, meaning, .. } = self;
         match &mut self.reader {
             ColumnReader::BoolColumnReader(reader) => batch.read(reader, rows, |truth| Ok(truth.into())),
             ColumnReader::Int32ColumnReader(reader) => batch.read(reader, rows, |number| meaning.of_int32(number)),
             ColumnReader::Int64ColumnReader(reader) => batch.read(reader, rows, |number| meaning.of_int64(number)),
-            ColumnReader::Int96ColumnReader(reader) => batch.read(reader, rows, |time| Ok(Meaning::of_int96(time))),
+            ColumnReader::Int96ColumnReader(reader) => batch.read(reader, rows, |time| meaning.of_int96(time)),
             ColumnReader::FloatColumnReader(reader) => batch.read(reader, rows, |float| Ok(float.into())),
             ColumnReader::DoubleColumnReader(reader) => batch.read(reader, rows, |float| Ok(float.into())),
             ColumnReader::ByteArrayColumnReader(reader) => {

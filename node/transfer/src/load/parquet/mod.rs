@@ -1,12 +1,18 @@
 //! Reads the rows of a Parquet file as values.
 //!
 //! The library's row reader cuts Spark's timestamps to milliseconds, and does not tell local times from instants. The columns
-//! are therefore read one by one (`leaf`), and put together here (`shape`).
+//! are therefore read one by one (`leaf`), and put together here (`shape`). The metadata complete Parquet's types
+//! (`recorded`, `meanings`), and the names of folders add columns (`parts`).
 
+mod arrow;
 mod leaf;
+mod meanings;
+pub(super) mod parts;
+mod recorded;
 mod scalar;
 mod shape;
 
+use std::borrow::Cow;
 use std::fs::File;
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -17,12 +23,17 @@ use csv::StringRecord;
 use kotoba_import::rows::Next;
 use kotoba_proto::v1::Value;
 use kotoba_proto::v1::value::Kind;
+use kotoba_proto::value::to_json;
 use parquet::errors::{ParquetError, Result};
 use parquet::file::reader::{FileReader, SerializedFileReader};
 
 use self::leaf::Leaf;
+use self::meanings::ColumnMeanings;
+use self::parts::{ColumnUse, Columns, Part};
+use self::recorded::Metadata;
+use self::scalar::Meaning;
 use self::shape::Shape;
-use super::table::Header;
+use super::error::RowError;
 
 /// A batch of rows has about so many bytes before they are decoded.
 const BATCH_BYTES: i64 = 4 << 20;
@@ -34,7 +45,10 @@ pub(super) type Cell = std::result::Result<Value, String>;
 
 pub(super) struct ParquetRows {
     file: SerializedFileReader<File>,
-    columns: Vec<Shape>,
+    part: Part,
+    metadata: Metadata,
+    shapes: Vec<Shape>,
+    meanings: Vec<ColumnMeanings>,
     leaves: Vec<Leaf>,
     next_group: usize,
     batch_rows: usize,
@@ -43,7 +57,6 @@ pub(super) struct ParquetRows {
     row: u64,
     /// The cells of the last row.
     pub cells: Vec<Cell>,
-    list_separator: char,
     bytes_read: Arc<AtomicU64>,
 }
 
@@ -64,15 +77,20 @@ fn refusal(text: impl Into<String>) -> ParquetError {
 }
 
 impl ParquetRows {
-    pub(super) fn open(file: File, list_separator: char, bytes_read: Arc<AtomicU64>) -> io::Result<Self> {
+    pub(super) fn open(file: File, part: Part, bytes_read: Arc<AtomicU64>) -> io::Result<Self> {
         guarded(|| {
             let file = SerializedFileReader::new(file)?;
             let schema = file.metadata().file_metadata().schema_descr();
             if schema.num_columns() > MAX_LEAVES {
                 return Err(refusal(format!("it has more than {MAX_LEAVES} columns")));
             }
+            let shapes = Shape::of_columns(schema.root_schema())?;
+            let metadata = Metadata::of(file.metadata().file_metadata());
             Ok(ParquetRows {
-                columns: Shape::of_columns(schema.root_schema())?,
+                meanings: meanings::of_columns(file.metadata().file_metadata(), &metadata.columns),
+                shapes,
+                metadata,
+                part,
                 file,
                 leaves: Vec::new(),
                 next_group: 0,
@@ -81,15 +99,27 @@ impl ParquetRows {
                 left_in_batch: 0,
                 row: 0,
                 cells: Vec::new(),
-                list_separator,
                 bytes_read,
             })
         })
     }
 
-    pub(super) fn header(&self) -> Header {
-        let columns = self.file.metadata().file_metadata().schema().get_fields();
-        columns.iter().map(|column| column.name()).collect()
+    /// Describes the columns of the file, without those of its folders.
+    fn columns(&self) -> Columns {
+        let stored = self.file.metadata().file_metadata().schema().get_fields();
+        let mut names = Vec::from_iter(stored.iter().map(|column| column.name().to_owned()));
+        let is_row_number = |position: &usize| self.metadata.row_numbers.contains(&names[*position]);
+        let row_numbers = (0..names.len()).filter(is_row_number).collect();
+        names.extend(self.metadata.range_index.iter().map(|index| index.name.clone()));
+        let of_file = self.metadata.warnings.iter().map(|warning| (None, warning.clone()));
+        let of_column = |(position, column): (usize, &ColumnMeanings)| Some((Some(position), column.warning.clone()?));
+        let of_columns = self.meanings.iter().enumerate().filter_map(of_column);
+        Columns {
+            names,
+            stored_count: stored.len(),
+            row_numbers,
+            notes: of_file.chain(of_columns).collect(),
+        }
     }
 
     /// Fills the record with the texts of those cells that can be an id, a label or a type. The number of a row is its line.
@@ -98,21 +128,24 @@ impl ParquetRows {
             return Ok(Next::End);
         }
         record.clear();
-        for cell in &self.cells {
-            match cell.as_ref().ok().and_then(|value| value.kind.as_ref()) {
-                Some(Kind::String(text)) => record.push_field(text),
-                Some(Kind::Integer(integer)) => record.push_field(&integer.to_string()),
-                // pandas turns a column of integers into floats if one of them is missing.
-                Some(Kind::Float(float)) if float.fract() == 0.0 => record.push_field(&float.to_string()),
-                Some(Kind::List(list)) => {
-                    let texts = Vec::from_iter(list.values.iter().map_while(Value::as_str));
-                    record.push_field(&texts.join(self.list_separator.encode_utf8(&mut [0; 4])));
-                }
-                _ => record.push_field(""),
-            }
+        for (position, cell) in self.cells.iter().enumerate() {
+            let text = match self.part.uses.get(&position) {
+                Some(used @ (ColumnUse::Labels | ColumnUse::Type)) => names_in(cell, *used).ok(),
+                Some(ColumnUse::Number) | None => cell.as_ref().ok().and_then(plain_text),
+            };
+            record.push_field(&text.unwrap_or_default());
         }
         self.row += 1;
         Ok(Next::Row { line: self.row })
+    }
+
+    /// Fails if a cell of the last row holds labels or a type that its text does not give.
+    pub(super) fn check_names(&self) -> std::result::Result<(), RowError> {
+        for (position, used) in self.part.uses.iter().filter(|(_, used)| **used != ColumnUse::Number) {
+            names_in(&self.cells[*position], *used)
+                .map_err(|problem| RowError::Entity(format!("column {}: {problem}", position + 1)))?;
+        }
+        Ok(())
     }
 
     /// Returns false after the last row.
@@ -131,18 +164,31 @@ impl ParquetRows {
         self.left_in_batch -= 1;
         self.left_in_group -= 1;
         self.cells.clear();
-        for column in &self.columns {
-            self.cells.push(column.read_cell(&mut self.leaves)?);
+        for shape in &self.shapes {
+            self.cells.push(shape.read_cell(&mut self.leaves)?);
         }
+        if let Some(index) = &self.metadata.range_index {
+            let number = i128::from(index.start) + i128::from(index.step) * i128::from(self.row);
+            self.cells.push(Ok(i64::try_from(number)?.into()));
+        }
+        self.cells.extend(self.part.partition.iter().cloned().map(Ok));
         Ok(true)
     }
 
     fn open_group(&mut self) -> Result<()> {
         let group = self.file.get_row_group(self.next_group)?;
         self.next_group += 1;
-        self.leaves = (0..group.num_columns())
-            .map(|column| Leaf::open(&*group, column))
-            .collect::<Result<_>>()?;
+        self.leaves.clear();
+        for (position, column) in self.meanings.iter().enumerate() {
+            let is_number = self.part.uses.get(&position) == Some(&ColumnUse::Number);
+            for meaning in &column.leaves {
+                let meaning = match meaning {
+                    Meaning::Duration { .. } | Meaning::Months if is_number => Meaning::Plain,
+                    other => other.clone(),
+                };
+                self.leaves.push(Leaf::open(&*group, self.leaves.len(), meaning)?);
+            }
+        }
         let metadata = group.metadata();
         // A value that repeats takes almost no bytes in the file.
         let values = metadata.columns().iter().map(|column| column.num_values());
@@ -157,5 +203,44 @@ impl ParquetRows {
         let bytes_in_file = metadata.compressed_size().max(0).cast_unsigned();
         self.bytes_read.fetch_add(bytes_in_file, Ordering::Relaxed);
         Ok(())
+    }
+}
+
+/// Returns the text of a value that can be an id, or that a declared type can convert.
+fn plain_text(value: &Value) -> Option<Cow<'_, str>> {
+    match value.kind.as_ref()? {
+        Kind::String(text) => Some(text.into()),
+        Kind::Integer(integer) => Some(integer.to_string().into()),
+        // pandas turns a column of integers into floats if one of them is missing.
+        Kind::Float(float) if float.fract() == 0.0 => Some(float.to_string().into()),
+        _ => None,
+    }
+}
+
+/// Returns the text of the labels or the type in a cell. A list of labels is written as JSON.
+fn names_in(cell: &Cell, used: ColumnUse) -> std::result::Result<Cow<'_, str>, String> {
+    let value = cell.as_ref().map_err(String::clone)?;
+    match value.as_list() {
+        Some(labels) if used == ColumnUse::Labels => {
+            let names = labels.iter().map(name).collect::<std::result::Result<Vec<_>, _>>()?;
+            Ok(serde_json::Value::from(names).to_string().into())
+        }
+        Some([]) => Ok("".into()),
+        Some([only]) => name(only),
+        Some(_) | None => name(value),
+    }
+}
+
+fn name(value: &Value) -> std::result::Result<Cow<'_, str>, String> {
+    if let Some(text) = plain_text(value) {
+        return Ok(text);
+    }
+    match &value.kind {
+        None | Some(Kind::Null(_)) => Ok("".into()),
+        Some(Kind::Float(float)) if float.is_nan() => Ok("".into()),
+        Some(Kind::Boolean(_) | Kind::Float(_) | Kind::Date(_)) => {
+            Ok(to_json(value).to_string().trim_matches('"').to_owned().into())
+        }
+        Some(_) => Err("a value of this type cannot be a label or a relationship type".to_owned()),
     }
 }

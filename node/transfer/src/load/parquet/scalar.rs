@@ -3,28 +3,51 @@
 
 use bytes::Bytes;
 use kotoba_graph::limits::MAX_TEXT_BYTES;
+use kotoba_graph::value::zone::offset_in_zone;
 use kotoba_proto::v1::value::Kind;
-use kotoba_proto::v1::{Duration, LocalDateTime, Value, ZonedDateTime};
-use parquet::basic::{ConvertedType, LogicalType, TimeUnit};
+use kotoba_proto::v1::{Duration, LocalDateTime, Value, ZonedDateTime, ZonedTime};
+use parquet::basic::{ConvertedType, LogicalType, TimeUnit, Type as Physical};
 use parquet::data_type::Int96;
 use parquet::schema::types::ColumnDescriptor;
 
 use super::Cell;
+use crate::load::field::Zone;
 
-const SECOND: i128 = 1_000_000_000;
-const MILLISECOND: i128 = 1_000_000;
-const MICROSECOND: i128 = 1_000;
+pub(super) const SECOND: i128 = 1_000_000_000;
+pub(super) const MILLISECOND: i128 = 1_000_000;
+pub(super) const MICROSECOND: i128 = 1_000;
+const DAY: i128 = 86_400 * SECOND;
 const JULIAN_DAY_OF_1970: i128 = 2_440_588;
 
-/// A unit is given in nanoseconds.
-#[derive(Clone, Copy)]
+/// What the values of a leaf stand for. A unit is given in nanoseconds.
+#[derive(Clone)]
 pub(super) enum Meaning {
     Plain,
     Unsigned,
-    Decimal { scale: i32 },
+    Decimal {
+        scale: i32,
+    },
     Date,
-    Time { unit: i128 },
-    Timestamp { unit: i128, is_instant: bool },
+    Time {
+        unit: i128,
+    },
+    TimeInUtc {
+        unit: i128,
+    },
+    /// A timestamp with a zone is an instant, and one without is a local time.
+    Timestamp {
+        unit: i128,
+        zone: Option<Zone>,
+    },
+    /// The writer stores an infinite date or timestamp as this number or as its negative.
+    Finite {
+        infinity: i64,
+        inner: Box<Meaning>,
+    },
+    Duration {
+        unit: i128,
+    },
+    Months,
     Interval,
     Text,
     Uuid,
@@ -38,15 +61,19 @@ impl Meaning {
             TimeUnit::MICROS => MICROSECOND,
             TimeUnit::NANOS => 1,
         };
-        let instant = |unit| Meaning::Timestamp { unit, is_instant: true };
+        let instant = |unit| Meaning::Timestamp {
+            unit,
+            zone: Some(Zone::Offset(0)),
+        };
         match (column.logical_type_ref(), column.converted_type()) {
+            _ if column.physical_type() == Physical::INT96 => instant(1),
             // Arrow marks a time of day as adjusted to UTC although it has no zone, so that mark says nothing.
             (Some(LogicalType::Time(time)), _) => Meaning::Time {
                 unit: nanoseconds(&time.unit),
             },
             (Some(LogicalType::Timestamp(timestamp)), _) => Meaning::Timestamp {
                 unit: nanoseconds(&timestamp.unit),
-                is_instant: timestamp.is_adjusted_to_u_t_c,
+                zone: timestamp.is_adjusted_to_u_t_c.then_some(Zone::Offset(0)),
             },
             (Some(LogicalType::Uuid), _) => Meaning::Uuid,
             (Some(LogicalType::Float16), _) => Meaning::Float16,
@@ -65,36 +92,65 @@ impl Meaning {
         }
     }
 
-    pub(super) fn of_int32(self, number: i32) -> Cell {
+    pub(super) fn of_int32(&self, number: i32) -> Cell {
         match self {
             Meaning::Unsigned => Ok(number.cast_unsigned().into()),
             _ => self.of_int64(number.into()),
         }
     }
 
-    pub(super) fn of_int64(self, number: i64) -> Cell {
+    pub(super) fn of_int64(&self, number: i64) -> Cell {
+        let nanoseconds = |unit: &i128| i128::from(number) * unit;
         match self {
             Meaning::Unsigned if number < 0 => Err(too_large(number.cast_unsigned())),
-            Meaning::Decimal { scale } => decimal(number.into(), scale),
+            Meaning::Decimal { scale } => decimal(number.into(), *scale),
             Meaning::Date => Ok(Kind::Date(number).into()),
-            Meaning::Time { unit } => match u64::try_from(i128::from(number) * unit) {
-                Ok(nanoseconds) => Ok(Kind::LocalTime(nanoseconds).into()),
-                Err(_) => Err("the time is not within a day".to_owned()),
-            },
-            Meaning::Timestamp { unit, is_instant } => Ok(timestamp(i128::from(number) * unit, is_instant)),
+            Meaning::Time { unit } => Ok(Kind::LocalTime(time_of_day(nanoseconds(unit))?).into()),
+            Meaning::TimeInUtc { unit } => {
+                let time = ZonedTime {
+                    nanoseconds: time_of_day(nanoseconds(unit))?,
+                    offset_seconds: 0,
+                };
+                Ok(Kind::Time(time).into())
+            }
+            Meaning::Timestamp { unit, zone } => timestamp(nanoseconds(unit), zone.as_ref()),
+            Meaning::Finite { infinity, .. } if number == *infinity || number == -infinity => {
+                Err("the value is infinity, which no date or time of the graph can be".to_owned())
+            }
+            Meaning::Finite { inner, .. } => inner.of_int64(number),
+            Meaning::Duration { unit } => {
+                let (seconds, nanoseconds) = in_seconds(nanoseconds(unit));
+                let duration = Duration {
+                    seconds,
+                    nanoseconds: nanoseconds.cast_signed(),
+                    ..Duration::default()
+                };
+                Ok(Kind::Duration(duration).into())
+            }
+            Meaning::Months => {
+                let duration = Duration {
+                    months: number,
+                    ..Duration::default()
+                };
+                Ok(Kind::Duration(duration).into())
+            }
             _ => Ok(number.into()),
         }
     }
 
     /// Spark writes its timestamps as the nanoseconds of a day and a Julian day.
-    pub(super) fn of_int96(time: Int96) -> Value {
+    pub(super) fn of_int96(&self, time: Int96) -> Cell {
         let [low, high, day] = [0, 1, 2].map(|part| time.data()[part]);
         let days = i128::from(day.cast_signed()) - JULIAN_DAY_OF_1970;
         let nanoseconds = (u64::from(high) << 32 | u64::from(low)).cast_signed();
-        timestamp(days * 86_400 * SECOND + i128::from(nanoseconds), true)
+        let zone = match self {
+            Meaning::Timestamp { zone, .. } => zone.as_ref(),
+            _ => Some(&Zone::Offset(0)),
+        };
+        timestamp(days * DAY + i128::from(nanoseconds), zone)
     }
 
-    pub(super) fn of_bytes(self, bytes: &[u8]) -> Cell {
+    pub(super) fn of_bytes(&self, bytes: &[u8]) -> Cell {
         let wrong_length = || format!("the value has {} bytes, which its type does not allow", bytes.len());
         match (self, bytes) {
             _ if bytes.len() > MAX_TEXT_BYTES => Err(format!(
@@ -112,7 +168,7 @@ impl Meaning {
             (Meaning::Decimal { scale }, [first, rest @ ..]) => {
                 let append = |number: i128, byte: &u8| Some(number.checked_mul(256)? + i128::from(*byte));
                 let digits = rest.iter().try_fold(first.cast_signed().into(), append);
-                decimal(digits.ok_or("the decimal has more than 38 digits")?, scale)
+                decimal(digits.ok_or("the decimal has more than 38 digits")?, *scale)
             }
             _ => Ok(Bytes::copy_from_slice(bytes).into()),
         }
@@ -132,21 +188,36 @@ fn too_large(number: impl std::fmt::Display) -> String {
     format!("{number} does not fit into a signed integer of 64 bits")
 }
 
-fn timestamp(since_1970: i128, is_instant: bool) -> Value {
-    let (seconds, nanoseconds) = (
-        since_1970.div_euclid(SECOND) as i64,
-        since_1970.rem_euclid(SECOND) as u32,
-    );
-    if is_instant {
-        let instant = ZonedDateTime {
-            seconds,
-            nanoseconds,
-            ..ZonedDateTime::default()
-        };
-        Kind::DateTime(instant).into()
-    } else {
-        Kind::LocalDateTime(LocalDateTime { seconds, nanoseconds }).into()
-    }
+fn time_of_day(nanoseconds: i128) -> Result<u64, String> {
+    let within_day = u64::try_from(nanoseconds).ok().filter(|_| nanoseconds < DAY);
+    within_day.ok_or_else(|| "the time is not within a day".to_owned())
+}
+
+/// Returns whole seconds, and the nanoseconds after them.
+fn in_seconds(nanoseconds: i128) -> (i64, u32) {
+    (
+        nanoseconds.div_euclid(SECOND) as i64,
+        nanoseconds.rem_euclid(SECOND) as u32,
+    )
+}
+
+fn timestamp(since_1970: i128, zone: Option<&Zone>) -> Cell {
+    let (seconds, nanoseconds) = in_seconds(since_1970);
+    let (offset_seconds, zone) = match zone {
+        None => return Ok(Kind::LocalDateTime(LocalDateTime { seconds, nanoseconds }).into()),
+        Some(Zone::Offset(offset)) => (*offset, String::new()),
+        Some(Zone::Named(name)) => {
+            let offset = offset_in_zone(name, seconds).ok_or("the timestamp is out of range")?;
+            (offset, name.clone())
+        }
+    };
+    let instant = ZonedDateTime {
+        seconds,
+        nanoseconds,
+        offset_seconds,
+        zone,
+    };
+    Ok(Kind::DateTime(instant).into())
 }
 
 fn interval(bytes: &[u8]) -> Option<Value> {

@@ -1,0 +1,179 @@
+//! CSV files and their mappings.
+
+use super::*;
+
+#[tokio::test]
+async fn the_csv_of_pandas_gives_its_values() {
+    let expected = [
+        "at=DateTime(2024-07-01T00:30:00.123456789+02:00)",
+        r#"f=[1.0,"NaN"] i=[80,443,null] id="1" n=1"#,
+        STRINGS,
+        r#"scalars=[1.5,2.0] took=Duration(P0M-1DT81000S) words=["a","b c"]"#,
+    ];
+    assert_eq!(written("@pandas.csv").await.graph, [expected.join(" ")]);
+}
+
+#[tokio::test]
+async fn the_csv_of_postgresql_gives_its_values() {
+    let expected = [
+        r#"b=[true,false] by=Bytes(0061ff) e=[] f=[1.5,"NaN","-inf"] i=[80,443] id="1""#,
+        r#"iv=Duration(P14M-3DT14706.5S) j={"a":1} l=["2024-01-02T03:04:05"]"#,
+        STRINGS,
+        "t=true ts=DateTime(2024-07-01T00:30:00.5+02:00) tz=Time(10:00:00+02:00)",
+    ];
+    assert_eq!(written("@postgres.csv").await.graph, [expected.join(" ")]);
+}
+
+#[tokio::test]
+async fn the_csv_of_duckdb_and_spark_gives_its_values_or_a_warning() {
+    let node = |padded| {
+        format!(r#"d=["2024-01-02"] i=[80,null] id="1" padded="{padded}" {STRINGS} took=Duration(P14M3DT14706.5S)"#)
+    };
+    let trimmed = written("@duckdb.csv").await;
+    assert_eq!(trimmed.graph, [node("x")]);
+    trimmed.assert_says(&["--keep-spaces: padded", r#"column "empty": "" creates no property"#]);
+    assert_eq!(written("@duckdb.csv --keep-spaces").await.graph, [node(" x ")]);
+
+    let spark = written("@spark.csv").await;
+    assert_eq!(spark.graph, [r#"id="1" path="a\\\\b,c" s=["a","b c",null]"#]);
+    spark.assert_says(&[r#"column "path": doubled backslashes"#]);
+}
+
+#[tokio::test]
+async fn a_list_in_brackets_is_read() {
+    for (header, field, expected) in [
+        ("v:string[]", "['web', 'mail']", r#"v=["web","mail"]"#),
+        ("v:string[]", r#"["shell"]"#, r#"v=["shell"]"#),
+        ("v:string[]", r#"["\u00e9\ud83d\ude00\n"]"#, r#"v=["é😀\n"]"#),
+        ("v:string[]", "('x',)", r#"v=["x"]"#),
+        ("v:string[]", "{'x', 'y'}", r#"v=["x","y"]"#),
+        ("v:string[]", "{None,nan,NULL}", r#"v=["None","nan",null]"#),
+        ("v:string[]", "[]", "v=[]"),
+        ("v:string[]{brackets:true}", "{draft}", r#"v=["draft"]"#),
+        ("v:float[]", "[0.1, 0.2]", "v=[0.1,0.2]"),
+        ("v:float[]", "[ 1.  2.5\n 1.e-03]", "v=[1.0,2.5,0.001]"),
+        ("v:int[]", "[1,234]", "v=[1,234]"),
+        ("v:int[]", "[1.0, nan]", "v=[1,null]"),
+        ("v:boolean[]", "[ True False]", "v=[true,false]"),
+        (":LABEL", ":Person:Admin", "Person+Admin"),
+        (":LABEL", "['Person', 'Admin']", "Person+Admin"),
+        (":LABEL", "{Person,Admin}", "Person+Admin"),
+        (":LABEL", ";:Person", ":Person"),
+        (":LABEL", "schema:Person", "schema:Person"),
+    ] {
+        assert_eq!(column(header, &[field], "").await.unwrap().graph, [expected], "{field}");
+    }
+    let vector = "v:vector{coordinateType:float,dimensions:2}";
+    assert_eq!(
+        column(vector, &["[0.5, 2]"], "").await.unwrap().graph,
+        column(vector, &["0.5;2"], "").await.unwrap().graph
+    );
+}
+
+#[tokio::test]
+async fn brackets_that_may_be_text_stay_unless_their_column_shows_otherwise() {
+    let lists = column("v:string[]", &["[a]", "[a, b]"], "").await.unwrap();
+    assert_eq!(lists.graph, [r#"v=["a","b"]"#, r#"v=["a"]"#]);
+    let texts = column("v:string[]", &["[draft]", "[a, b]", "a;b"], "").await.unwrap();
+    assert_eq!(texts.graph, [r#"v=["[a, b]"]"#, r#"v=["[draft]"]"#, r#"v=["a","b"]"#]);
+    texts.assert_says(&["f:2: column \"v\": brackets are loaded as part of the text"]);
+    let verbatim = column("v:string[]{verbatim:true}", &["['a']"], "").await.unwrap();
+    assert_eq!(verbatim.graph, [r#"v=["['a']"]"#]);
+}
+
+#[tokio::test]
+async fn a_list_is_not_taken_for_one_number() {
+    for (header, field, expected) in [
+        ("v:int[]", "80,443,636", "use --array-delimiter ','"),
+        ("v:int[]", "80 443 636", "use --array-delimiter ' '"),
+        ("v:float[]", "1,250.5", "--decimal comma"),
+        ("v:float[]", "[0. 1. ... 8. 9.]", "NumPy has left out elements"),
+        ("v:int[]", "{{1,2},{3,4}}", "not a flat list"),
+        ("v:int[]", "[1 234, 5]", "is not one number"),
+    ] {
+        let error = column(header, &[field], "").await.unwrap_err();
+        assert!(error.contains(expected), "{error}");
+    }
+    for (header, field, options, expected) in [
+        ("v:int[]", "80,443,636", "--array-delimiter ,", "v=[80,443,636]"),
+        ("v:int[]", "1,000,000;2", "", "v=[1000000,2]"),
+        ("v:float[]", "1,5", "--decimal comma", "v=[1.5]"),
+    ] {
+        assert_eq!(column(header, &[field], options).await.unwrap().graph, [expected]);
+    }
+}
+
+#[tokio::test]
+async fn a_value_that_may_be_changed_is_named() {
+    for (header, field, expected) in [
+        ("v", r"\N", "use --null"),
+        ("v:json", "[18446744073709551616]", "64 bits"),
+    ] {
+        column(header, &[field], "").await.unwrap().assert_says(&[expected]);
+    }
+    let exact = r#"[-9223372036854775808, " 18446744073709551616", 0.18446744073709551616]"#;
+    assert_eq!(column("v:json", &[exact], "").await.unwrap().said, "");
+}
+
+#[tokio::test]
+async fn keeping_spaces_changes_nothing_else() {
+    let content = "id:ID, a, n:int, b\n1, x\\\\ , 2 ,\"y\\\\\"\" \\\"\n,,,\n \n";
+    let expected = r#"a=" x\\\\ " b="y\\\\\" \\" id="1" n=2"#;
+    assert_eq!(text(content, "@f --keep-spaces").await.unwrap().graph, [expected]);
+    let trimmed = text(content, "@f").await.unwrap();
+    assert_eq!(trimmed.graph, [expected.replace(r#"" x\\\\ ""#, r#""x\\\\""#)]);
+}
+
+#[tokio::test]
+async fn the_csv_of_apoc_names_values_in_the_columns_of_the_other_kind() {
+    let content = "_id,_labels,name,_start,_end,_type,since\n1,:A, x ,,,,1833\n";
+    let loaded = text(content, "@f --keep-spaces").await.unwrap();
+    assert_eq!(loaded.graph, [r#"A name=" x ""#]);
+    loaded.assert_says(&["f:2: a node has values after the column _start"]);
+    let said = load_in(&sample(""), "@apoc.csv").await.unwrap().said;
+    assert!(!said.contains("a node has values"), "{said}");
+}
+
+const AIRPORTS: &str = "~id,~label,code:string,runways:int\n1,airport,AMB,2\n";
+const ROUTES: &str = "~id,~from,~to,~label,km:Int\n7,1,1,route,0\n";
+
+#[tokio::test]
+async fn the_header_of_neptune_needs_no_mapping() {
+    let folder = files(&[("airports.csv", AIRPORTS), ("routes.csv", ROUTES)]);
+    let expected = [r#"airport code="AMB" runways=2 ~id="1""#, r#"-route-> km=0 ~id="7""#];
+    assert_eq!(load_in(folder.path(), "@").await.unwrap().graph, expected);
+}
+
+async fn mapped(nodes: &str, routes: &str, options: &str) -> Result<Vec<String>, String> {
+    let mapping = format!(
+        "[[nodes]]\nfile = 'a.csv'\nid = '~id'\n{nodes}\n\
+         [[relationships]]\nfile = 'r.csv'\ntype = 'R'\nstart = ''\nend = ''"
+    );
+    let folder = files(&[("a.csv", AIRPORTS), ("r.csv", routes), ("m", &mapping)]);
+    let loaded = load_in(folder.path(), format!("--mapping @m @ {options}").trim()).await?;
+    Ok(loaded.graph)
+}
+
+#[tokio::test]
+async fn a_type_in_the_header_applies_unless_the_mapping_gives_one() {
+    for (columns, expected) in [
+        ("", r#"code="AMB" runways=2"#),
+        ("columns = { runways = 'float', code = 'ignore' }", "runways=2.0"),
+        (
+            "columns = { 'runways:int' = 'string' }",
+            r#"code="AMB" runways:int="2""#,
+        ),
+    ] {
+        let graph = mapped(columns, ROUTES, "").await.unwrap();
+        assert_eq!(graph[0], format!(r#"{expected} ~id="1" ~label="airport""#));
+        assert_eq!(graph[1], r#"-R-> km=0 ~id="7" ~label="route""#);
+    }
+    let graph = mapped("", ROUTES, "--id-type int").await.unwrap();
+    assert!(graph[0].contains("~id=1 "), "{graph:?}");
+}
+
+#[tokio::test]
+async fn row_numbers_are_not_taken_for_the_starts_of_relationships() {
+    let error = mapped("", ",source,target\n1,1,1\n", "").await.unwrap_err();
+    assert!(error.contains("set start_column and end_column"), "{error}");
+}

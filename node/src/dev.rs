@@ -57,7 +57,7 @@ pub async fn run(
     found(&members).await?;
     wait_until_ready(&members).await?;
     let health = wait_until_healthy(&members).await?;
-    print_welcome(&members, &health, &data_dir, begun.elapsed())?;
+    print_welcome(&members, &health, &data_dir, temporary.made, begun.elapsed())?;
     ended_by_signal().await?;
     for member in members {
         member.stop().await;
@@ -68,18 +68,19 @@ pub async fn run(
 fn settings(number: u8, count: u8, first: SocketAddr, data_dir: &Path) -> Settings {
     let distance = if first.port() == 0 { 0 } else { number.into() };
     let address = SocketAddr::new(first.ip(), first.port().saturating_add(distance));
-    let bolt_port = match first.port() {
-        // The probes of an eighth member have the first one's usual Bolt port: any that is free, then.
-        port if port == 0 || count > 7 => Some(0),
-        DEFAULT_PEER_PORT => None,
-        _ => Some(address.port().saturating_add(DEFAULT_BOLT_PORT - DEFAULT_PEER_PORT)),
+    // A Bolt port that is named must be opened. Without it, the programs of the manual would reach whoever has that port.
+    // The probes of an eighth member have the first one's usual Bolt port, so the system chooses the ports then.
+    let bolt_port = if first.port() == 0 || count > 7 {
+        0
+    } else {
+        address.port().saturating_add(DEFAULT_BOLT_PORT - DEFAULT_PEER_PORT)
     };
     Settings {
         data_dir: Some(data_dir.join(format!("member-{}", number + 1))),
         zone: Some(ZONES[usize::from(number) % ZONES.len()].to_owned()),
         node_id: Some(format!("dev-{}", number + 1)),
         listen: ListenSettings {
-            bolt: bolt_port.map(|port| SocketAddr::new(first.ip(), port).to_string()),
+            bolt: Some(SocketAddr::new(first.ip(), bolt_port).to_string()),
             ..ListenSettings::around(address)
         },
         ..Settings::default()
@@ -159,6 +160,7 @@ fn print_welcome(
     members: &[Member],
     health: &CheckHealthResponse,
     data_dir: &Path,
+    is_temporary: bool,
     took: Duration,
 ) -> std::io::Result<()> {
     let mut out = std::io::stdout().lock();
@@ -202,7 +204,15 @@ fn print_welcome(
             bolt.map(|address| format!(" --bolt {address}")).unwrap_or_default(),
         ),
     };
-    writeln!(out, "\nTry, in another terminal (ctrl-c ends it here):")?;
+    if is_temporary {
+        writeln!(
+            out,
+            "\nThe data is temporary: Ctrl-C stops the cluster and deletes it. Start with --keep to keep it."
+        )?;
+    } else {
+        writeln!(out, "\nCtrl-C stops the cluster, and keeps its data.")?;
+    }
+    writeln!(out, "\nTry, in another terminal:")?;
     writeln!(out, "  kotoba shell{bolt}")?;
     writeln!(
         out,

@@ -54,3 +54,6 @@ mod tag {
         (0xc1, CoordinateType::Float64),
     ];
 }
+
+/// The key under which a member names its cluster in the answer to HELLO. Neo4j's drivers ignore it.
+pub const CLUSTER_ID_KEY: &str = "kotoba.cluster_id";

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use kotoba_bolt::{Dechunker, MAGIC, MANIFEST, Metadata, Packer, Piece, Reply, Version};
+use kotoba_graph::cell::Cell;
 use kotoba_graph::value::Value;
 use kotoba_proto::Credentials;
 use kotoba_tls::{Protocol, explain};
@@ -23,6 +24,7 @@ pub const ROUTE: u8 = 0x66;
 /// These propose a list of the server's versions, then the versions 5.4 down to 5.0, and then 4.4.
 const PROPOSALS: [[u8; 4]; 4] = [MANIFEST, [0, 4, 4, 5], [0, 0, 4, 4], [0; 4]];
 const FIRST_WITH_BOLT_AGENT: Version = Version(5, 3);
+const CLUSTER_ID_QUERY: &str = "CALL kotoba.status() YIELD clusterId RETURN clusterId";
 const OPEN_WITHIN: Duration = Duration::from_secs(3);
 /// A login may wait behind a wrong one.
 const LOGIN_WITHIN: Duration = Duration::from_secs(10);
@@ -33,8 +35,45 @@ trait Transport: AsyncRead + AsyncWrite + Send + Sync + Unpin {}
 
 impl<T: AsyncRead + AsyncWrite + Send + Sync + Unpin> Transport for T {}
 
+/// What a server says of itself, or what a client requires of it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Server {
+    pub is_kotoba: bool,
+    /// Members of releases before 0.5.0 do not name their cluster when they greet a client.
+    pub cluster_id: Option<String>,
+}
+
+impl Server {
+    fn of_greeting(greeting: &Metadata) -> Self {
+        let text = |key| match greeting.get(key) {
+            Some(Value::String(text)) => Some(text.clone()),
+            _ => None,
+        };
+        Server {
+            is_kotoba: text("server").is_some_and(|agent| agent.contains("+kotoba-")),
+            cluster_id: text(kotoba_bolt::CLUSTER_ID_KEY),
+        }
+    }
+
+    /// Fails if the server that was found contradicts this one.
+    fn check(&self, found: &Server) -> io::Result<()> {
+        if self.is_kotoba && !found.is_kotoba {
+            return Err(io::Error::other(
+                "the server on this port is not KotobaDB, and is probably Neo4j",
+            ));
+        }
+        match (&self.cluster_id, &found.cluster_id) {
+            (Some(wanted), Some(other)) if wanted != other => Err(io::Error::other(format!(
+                "the server on this port belongs to cluster {other}, and not to {wanted}"
+            ))),
+            _ => Ok(()),
+        }
+    }
+}
+
 pub struct Connection {
     pub address: String,
+    pub server: Server,
     version: Version,
     stream: Box<dyn Transport>,
     dechunker: Dechunker,
@@ -98,9 +137,41 @@ async fn read_varint(stream: &mut Box<dyn Transport>) -> io::Result<u64> {
 impl Connection {
     /// Fails with [`io::ErrorKind::PermissionDenied`] where a certificate or the login is refused.
     pub async fn open(address: &str, credentials: &Credentials, program: &str) -> io::Result<Self> {
+        Self::open_to(&Server::default(), address, credentials, program).await
+    }
+
+    /// Works like [`Connection::open`], but fails unless the address belongs to the wanted server.
+    ///
+    /// A server whose greeting shows that it is another one does not get the login.
+    pub async fn open_to(wanted: &Server, address: &str, credentials: &Credentials, program: &str) -> io::Result<Self> {
         let mut connection = tokio::time::timeout(OPEN_WITHIN, Self::shake_hands(address, credentials)).await??;
-        tokio::time::timeout(LOGIN_WITHIN, connection.log_in(credentials, program)).await??;
+        tokio::time::timeout(LOGIN_WITHIN, connection.log_in(wanted, credentials, program)).await??;
+        if wanted.cluster_id.is_some() && connection.server.cluster_id.is_none() {
+            let cluster_id = tokio::time::timeout(LOGIN_WITHIN, connection.ask_for_cluster_id()).await??;
+            connection.server.cluster_id = Some(cluster_id);
+            wanted.check(&connection.server)?;
+        }
         Ok(connection)
+    }
+
+    async fn ask_for_cluster_id(&mut self) -> io::Result<String> {
+        let run = [CLUSTER_ID_QUERY.into(), map([]), map([("db", "system".into())])];
+        self.send_all(&[(RUN, &run), (PULL, &[map([("n", (-1).into())])])])
+            .await?;
+        let unknown = |reason: &str| io::Error::other(format!("the server does not name its cluster: {reason}"));
+        let mut cluster_id = None;
+        // The replies are the success of RUN, one record, and the success of PULL.
+        for _ in 0..3 {
+            match self.receive().await? {
+                Reply::Record(mut row) => cluster_id = row.pop().and_then(Cell::into_value),
+                Reply::Failure { message, .. } => return Err(unknown(&message)),
+                Reply::Success(_) | Reply::Ignored => {}
+            }
+        }
+        match cluster_id {
+            Some(Value::String(cluster_id)) => Ok(cluster_id),
+            _ => Err(unknown("it belongs to none")),
+        }
     }
 
     async fn shake_hands(address: &str, credentials: &Credentials) -> io::Result<Self> {
@@ -121,6 +192,7 @@ impl Connection {
         };
         Ok(Connection {
             address: address.to_owned(),
+            server: Server::default(),
             version,
             stream,
             dechunker: Dechunker::default(),
@@ -129,7 +201,11 @@ impl Connection {
         })
     }
 
-    async fn log_in(&mut self, credentials: &Credentials, program: &str) -> io::Result<()> {
+    async fn log_in(&mut self, wanted: &Server, credentials: &Credentials, program: &str) -> io::Result<()> {
+        // In these versions the login comes before the greeting. Every member offers a newer version.
+        if !self.version.has_logon() {
+            wanted.check(&Server::default())?;
+        }
         let agent = Value::String(format!("{program}/{}", env!("CARGO_PKG_VERSION")));
         let mut hello = Metadata::from([("user_agent".to_owned(), agent.clone())]);
         if self.version >= FIRST_WITH_BOLT_AGENT {
@@ -153,9 +229,12 @@ impl Connection {
         };
         for (tag, entries) in requests {
             self.send(tag, &[Value::Map(entries)]).await?;
-            if let Reply::Failure { message, .. } = self.receive().await? {
-                return Err(io::Error::new(io::ErrorKind::PermissionDenied, message));
+            match self.receive().await? {
+                Reply::Failure { message, .. } => return Err(io::Error::new(io::ErrorKind::PermissionDenied, message)),
+                Reply::Success(greeting) if tag == HELLO => self.server = Server::of_greeting(&greeting),
+                Reply::Success(_) | Reply::Record(_) | Reply::Ignored => {}
             }
+            wanted.check(&self.server)?;
         }
         Ok(())
     }

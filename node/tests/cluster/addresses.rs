@@ -7,6 +7,7 @@ use kotoba_graph::value::Value;
 use kotoba_harness::bolt::{Bolt, map};
 use kotoba_harness::cluster::{Cluster, PARTITIONS};
 use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::member::{Member, Ports, found};
 use kotoba_harness::settings::Pace;
 use kotoba_harness::simulation::simulate;
 use kotoba_harness::wait::{ensure, run, until};
@@ -63,5 +64,44 @@ fn the_shell_and_the_console_learn_ports_that_the_system_has_chosen() {
         let output = ended(shell).await;
         let expected = format!("http\n{}\n", cluster.host(1).addresses.http);
         assert_eq!(String::from_utf8_lossy(&output.stdout), expected, "{}", stderr(&output));
+    });
+}
+
+#[test]
+fn the_shell_uses_no_derived_address_that_belongs_to_another_cluster() {
+    run(async {
+        let folder = tempfile::tempdir().unwrap();
+        let start = |name: &str, ports: Ports, bolt: &str| {
+            Member::start(ports, &folder.path().join(name), &format!("bolt = \"{bolt}\"\n"))
+        };
+        let ports = Ports::free();
+        let derived = SocketAddr::new(ports.client.ip(), ports.client.port() - 13);
+        let stranger = start("stranger", Ports::free(), &derived.to_string());
+        found(std::slice::from_ref(&stranger), &["--cluster-id", "other"]).await;
+        let own_bolt = SocketAddr::new(ports.client.ip(), ports.client.port() - 14);
+        let members = vec![
+            start("first", ports, "off"),
+            start("second", Ports::free(), &own_bolt.to_string()),
+        ];
+        let mut members = Member::found_together(members).await;
+
+        let script = folder.path().join("script.cypher");
+        std::fs::write(&script, ":begin\nCREATE (:Oops);\n:commit\n").unwrap();
+        let count = "MATCH (n:Oops) RETURN count(n)";
+        until("the announced address of the second member", || async {
+            let status = members[0].client().get_status().await.unwrap();
+            ensure(
+                status.members.iter().any(|member| !member.bolt_address.is_empty()),
+                String::new,
+            )
+        })
+        .await;
+        let said = members[0].ask(&["query", "--file", script.to_str().unwrap()]);
+        assert_eq!(Bolt::connect(own_bolt).query(count), "1", "{said}");
+
+        members.pop().unwrap().kill();
+        let said = members[0].ask(&["query", "--file", script.to_str().unwrap()]);
+        assert!(said.contains("belongs to cluster other"), "{said}");
+        assert_eq!(Bolt::connect(derived).query(count), "0");
     });
 }

@@ -1,9 +1,10 @@
 //! What `kotoba dev` says when it has started.
 
-use std::net::SocketAddr;
+use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
 use std::process::Stdio;
 
+use kotoba_harness::command::{ended, stderr};
 use kotoba_harness::member::{Ports, kotoba};
 use kotoba_harness::wait::run;
 use kotoba_proto::KotobaCluster;
@@ -17,7 +18,10 @@ fn dev_says_ready_only_when_the_cluster_is_healthy() {
         let address = Ports::free().peer;
         for start in ["first", "second"] {
             let (mut process, welcome) = start_dev(address, data.path(), "3").await;
-            assert!(welcome.contains("is ready"), "{welcome}");
+            assert!(
+                welcome.contains("is ready") && welcome.contains("keeps its data"),
+                "{welcome}"
+            );
             let health = client(address).check_health().await.unwrap();
             assert!(health.is_healthy, "after the {start} start: {:?}", health.findings);
             process.kill().await.unwrap();
@@ -28,6 +32,23 @@ fn dev_says_ready_only_when_the_cluster_is_healthy() {
         assert!(welcome.contains("is running but not healthy"), "{welcome}");
         assert!(welcome.contains("one more loss"), "{welcome}");
         client(address).run("CREATE ()", Default::default()).await.unwrap();
+    });
+}
+
+#[test]
+fn dev_stops_if_the_usual_bolt_port_is_taken() {
+    let ip = Ports::free().peer.ip();
+    let _neo4j = TcpListener::bind((ip, 7687)).unwrap();
+    run(async {
+        let mut command = kotoba();
+        command.args(["dev", "--members", "1", "--address", &format!("{ip}:7600")]);
+        command.stdout(Stdio::piped()).stderr(Stdio::piped());
+        let output = ended(command).await;
+        let said = stderr(&output);
+        assert!(
+            !output.status.success() && said.contains(":7687") && said.contains("--address"),
+            "{said}"
+        );
     });
 }
 

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use kotoba_proto::v1::cluster_service_client::ClusterServiceClient;
-use kotoba_proto::v1::{GetStatusRequest, MemberStatus};
-
+use kotoba_proto::v1::{GetStatusRequest, GetStatusResponse, MemberStatus};
+use kotoba_terminal::bolt::Server;
 use kotoba_terminal::{CliError, ClientArgs};
 
 /// The default distance from a member's Bolt port to its client port.
@@ -13,26 +13,61 @@ const BOLT_BELOW_CLIENT: u16 = 13;
 /// The Bolt port of a member that has not answered by then is derived from its client port.
 const ASK_WITHIN: Duration = Duration::from_secs(2);
 
-/// Returns the addresses of `--bolt`, or else those of the members that `--cluster` names.
-pub async fn find(typed: &[String], client: &ClientArgs) -> Result<Vec<String>, CliError> {
-    if !typed.is_empty() {
-        return Ok(typed.iter().map(|address| bare(address).to_owned()).collect());
-    }
-    let found = client.cluster.split(',').map(|address| async move {
-        let member = ask(address.trim(), client).await;
-        let announced = member.and_then(|member| announced(bare(address), &member));
-        announced.or_else(|| derived(bare(address)))
-    });
-    let found: Option<Vec<String>> = join_all(found).await.into_iter().collect();
-    found.ok_or_else(|| CliError::Usage("name the Bolt port with --bolt HOST:PORT".to_owned()))
+/// Addresses to try, and the server that has to answer there.
+pub struct Destination {
+    pub addresses: Vec<String>,
+    pub server: Server,
 }
 
-/// Returns the status of the member that answers at this address.
-async fn ask(address: &str, client: &ClientArgs) -> Option<MemberStatus> {
+/// Returns the addresses of `--bolt`, or else those of the members that `--cluster` names.
+///
+/// An address that the user has not typed may belong to another program, so its server has to prove to be of that cluster.
+pub async fn find(typed: &[String], client: &ClientArgs) -> Result<Destination, CliError> {
+    if !typed.is_empty() {
+        return Ok(Destination {
+            addresses: typed.iter().map(|address| bare(address).to_owned()).collect(),
+            server: Server::default(),
+        });
+    }
+    let dialled = Vec::from_iter(client.cluster.split(',').map(str::trim));
+    let statuses = join_all(dialled.iter().map(|address| ask(address, client))).await;
+    let mut addresses = Vec::new();
+    for (dialled, status) in dialled.into_iter().zip(&statuses) {
+        for address in candidates(bare(dialled), status.as_ref()) {
+            if !addresses.contains(&address) {
+                addresses.push(address);
+            }
+        }
+    }
+    if addresses.is_empty() {
+        return Err(CliError::Usage("name the Bolt port with --bolt HOST:PORT".to_owned()));
+    }
+    let server = Server {
+        is_kotoba: true,
+        cluster_id: statuses.into_iter().flatten().map(|status| status.cluster_id).next(),
+    };
+    Ok(Destination { addresses, server })
+}
+
+async fn ask(address: &str, client: &ClientArgs) -> Option<GetStatusResponse> {
     let mut service = ClusterServiceClient::new(client.credentials.channel(address).ok()?);
     let answer = tokio::time::timeout(ASK_WITHIN, service.get_status(GetStatusRequest {})).await;
-    let status = answer.ok()?.ok()?.into_inner();
-    status.members.into_iter().find(|member| member.id == status.member_id)
+    Some(answer.ok()?.ok()?.into_inner())
+}
+
+/// Returns the Bolt addresses at which the cluster of one member may answer, the most likely first.
+fn candidates(dialled: &str, status: Option<&GetStatusResponse>) -> Vec<String> {
+    let members = status.map_or(&[][..], |status| &status.members);
+    let is_own = |member: &&MemberStatus| status.is_some_and(|status| member.id == status.member_id);
+    let own = members.iter().find(is_own);
+    if let Some(address) = own.and_then(|member| announced(dialled, member)) {
+        return vec![address];
+    }
+    // The member serves no Bolt, or is of a release that announces no address, or is behind a port-forward.
+    let serves_none = own.is_some_and(|member| member.bolt_address.is_empty());
+    let of_others = members.iter().map(|member| member.bolt_address.clone());
+    let of_others = of_others.filter(|address| serves_none && !address.is_empty());
+    derived(dialled).into_iter().chain(of_others).collect()
 }
 
 /// A member that was reached on another port than it advertises is behind a port-forward, so its own addresses are of no use.

@@ -10,8 +10,9 @@ use kotoba_proto::ClusterError;
 use kotoba_proto::Credentials;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
+use super::addresses::Destination;
 use kotoba_terminal::CliError;
-use kotoba_terminal::bolt::{BEGIN, COMMIT, Connection, PULL, RESET, ROUTE, RUN, field, map, strings};
+use kotoba_terminal::bolt::{BEGIN, COMMIT, Connection, PULL, RESET, ROUTE, RUN, Server, field, map, strings};
 
 const FAILED: &str = "the transaction has failed, and its changes are discarded: end it with :rollback";
 
@@ -40,6 +41,8 @@ impl Rows for Vec<Vec<Cell>> {
 
 pub struct Session {
     addresses: Vec<String>,
+    /// Every connection has to reach this server.
+    server: Server,
     credentials: Credentials,
     connection: Option<Connection>,
     pub transaction: Transaction,
@@ -51,15 +54,26 @@ pub struct Session {
 
 impl Session {
     /// Learns of the other members, too.
-    pub async fn connect(addresses: Vec<String>, credentials: Credentials) -> Result<Self, CliError> {
+    pub async fn connect(
+        Destination { addresses, server }: Destination,
+        credentials: Credentials,
+    ) -> Result<Self, CliError> {
         let mut session = Session {
             addresses,
+            server,
             credentials,
             connection: None,
             transaction: Transaction::None,
             as_of: None,
             database: None,
         };
+        let first = session.take_connection().await?;
+        session.server = first.server.clone();
+        session.connection = Some(first);
+        // The addresses that another kind of server announces cannot be checked.
+        if !session.server.is_kotoba {
+            return Ok(session);
+        }
         let context = map([("address", session.address().await?.as_str().into())]);
         let table = session
             .ask(
@@ -189,13 +203,14 @@ impl Session {
         }
         let mut reasons = Vec::new();
         for position in 0..self.addresses.len() {
-            match Connection::open(&self.addresses[position], &self.credentials, "kotoba-shell").await {
+            let address = &self.addresses[position];
+            match Connection::open_to(&self.server, address, &self.credentials, "kotoba-shell").await {
                 Ok(connection) => {
                     self.addresses.rotate_left(position);
                     return Ok(connection);
                 }
                 Err(refusal) if refusal.kind() == io::ErrorKind::PermissionDenied => {
-                    return Err(CliError::Refused(format!("{}: {refusal}", self.addresses[position])));
+                    return Err(CliError::Refused(format!("{address}: {refusal}")));
                 }
                 Err(error) => reasons.push(error.to_string()),
             }

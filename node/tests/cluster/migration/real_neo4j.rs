@@ -25,6 +25,7 @@ fn moves_in_both_directions(version: &str) {
         return;
     };
     fill(source.bolt);
+    run(the_shell_does_not_take_neo4j_for_a_member(&source));
     let mut import = Neo4j::admin(version, &folder.path().join("back"));
     run(async {
         let copy = super::moves_every_value_and_finds_later_differences(source.bolt).await;
@@ -51,6 +52,14 @@ fn moves_in_both_directions(version: &str) {
     run(survives_kills(source.bolt, false));
     run(survives_kills(source.bolt, true));
     run(names_what_cannot_move(&source));
+}
+
+/// Neo4j has the port that the shell derives from the client port of a member.
+async fn the_shell_does_not_take_neo4j_for_a_member(neo4j: &Neo4j) {
+    let cluster = Cluster::of(1).await;
+    let absent_member = format!("{}:7700", neo4j.bolt.ip());
+    let output = ended(kotoba(&cluster, ".".as_ref(), ["shell", "--cluster", &absent_member])).await;
+    assert_says(&stderr(&output), &["is not KotobaDB"]);
 }
 
 async fn names_what_cannot_move(source: &Neo4j) {

@@ -92,18 +92,36 @@ impl Neo4j {
         })?;
         let mut neo4j = Neo4j { connection, database };
         if address.is_routed {
-            // A server behind a port mapping advertises an address that cannot be reached. The first connection then stays.
-            for server in neo4j.servers().await? {
-                if server == address.host_and_port {
-                    break;
-                }
-                if let Ok(connection) = Connection::open(&server, &credentials, PROGRAM).await {
-                    neo4j.connection = connection;
-                    break;
-                }
-            }
+            neo4j.follow_route(&credentials).await?;
         }
         Ok(neo4j)
+    }
+
+    /// Moves to the first server of the routing table that has the same database.
+    ///
+    /// A server behind a port mapping advertises an address at which nothing answers, or another server does. The first
+    /// connection then stays.
+    async fn follow_route(&mut self, credentials: &Credentials) -> Result<(), CliError> {
+        let servers = self.servers().await?;
+        // In a cluster, the first server need not have the database.
+        let identity = self.identity().await.ok();
+        for server in servers {
+            if server == self.connection.address {
+                break;
+            }
+            let Ok(connection) = Connection::open(&server, credentials, PROGRAM).await else {
+                continue;
+            };
+            let mut routed = Neo4j {
+                connection,
+                database: self.database.clone(),
+            };
+            if identity.is_none() || routed.identity().await.ok() == identity {
+                *self = routed;
+                break;
+            }
+        }
+        Ok(())
     }
 
     /// Returns the servers that have the database. The writer comes first, because it has the newest data.

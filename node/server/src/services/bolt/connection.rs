@@ -376,6 +376,12 @@ impl Peer {
             ("connection_id", Value::String(id)),
             ("hints", Value::Map(hints)),
         ]);
+        if let Some(assignment) = self.process.assignment() {
+            answer.insert(
+                kotoba_bolt::CLUSTER_ID_KEY.to_owned(),
+                assignment.cluster_id.as_str().into(),
+            );
+        }
         if !self.out.packer.dialect.is_utc && metadata::list(extra, "patch_bolt").contains(&"utc".into()) {
             self.out.packer.dialect.is_utc = true;
             answer.insert("patch_bolt".to_owned(), Value::List(vec!["utc".into()]));

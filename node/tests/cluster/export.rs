@@ -361,3 +361,23 @@ fn an_export_holds_its_snapshot_while_it_reads_and_leaves_room_for_backups() {
         calls.open("backup".to_owned()).await.unwrap();
     });
 }
+
+#[test]
+fn a_label_that_looks_like_a_list_of_labels_returns_unchanged() {
+    run(async {
+        let source = Cluster::of(1).await;
+        Bolt::connect(source.bolt(1)).query("CREATE (:`:A:B`), (:`[C, D]`), (:`{E,F}`)-[:`:G`]->(:`['H']`:I)");
+        let folder = tempfile::tempdir().unwrap();
+        for format in ["csv", "parquet"] {
+            let target = Cluster::of(1).await;
+            let export = ended(kotoba(&source, folder.path(), ["export", format, "--format", format])).await;
+            let load = ended(kotoba(&target, folder.path(), ["load", format])).await;
+            assert!(load.status.success(), "{}{}", stderr(&export), stderr(&load));
+            assert_eq!(
+                content(&target.client()).await,
+                content(&source.client()).await,
+                "{format}"
+            );
+        }
+    });
+}

@@ -39,7 +39,13 @@ impl CsvFile {
 
     pub(super) fn write(&mut self, row: Spooled) -> io::Result<()> {
         let mut fields = Vec::from_iter(row.ids.iter().map(|id| Some(id.to_string())));
-        fields.push((!row.names.is_empty()).then(|| row.names.join(SAFE_SEPARATOR)));
+        let mut names = row.names.join(SAFE_SEPARATOR);
+        // Without a separator before it, a load would take such a label for a list of labels in another notation.
+        let is_of_node = row.ids.len() == 1;
+        if is_of_node && names.starts_with([':', '[', '{']) {
+            names.insert_str(0, SAFE_SEPARATOR);
+        }
+        fields.push((!row.names.is_empty()).then_some(names));
         let first_property = fields.len();
         fields.resize(self.changes_separator.len(), None);
         for (place, bytes) in row.values {

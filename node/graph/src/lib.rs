@@ -31,6 +31,7 @@ pub mod local;
 pub mod operation;
 pub mod pick;
 pub mod query;
+pub mod quoting;
 pub mod read;
 pub mod receipt;
 pub mod record;

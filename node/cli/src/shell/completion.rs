@@ -91,10 +91,11 @@ fn is_word(character: char) -> bool {
 }
 
 fn quoted(name: &str) -> String {
-    match name.chars().all(is_word) && !name.starts_with(char::is_numeric) {
-        true => name.to_owned(),
-        false => format!("`{}`", name.replace('`', "``")),
+    // A word with letters outside ASCII stays as the user has begun to type it.
+    if name.chars().all(is_word) && !name.starts_with(char::is_numeric) {
+        return name.to_owned();
     }
+    kotoba_graph::quoting::quoted(name)
 }
 
 fn innermost_bracket(text: &str) -> Option<char> {

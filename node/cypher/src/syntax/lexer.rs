@@ -280,6 +280,38 @@ pub fn string(token: Token) -> Result<String> {
     Ok(string + rest)
 }
 
+/// The name of a token in backticks. As in Neo4j, `\uXXXX` is replaced unless another backslash escapes its backslash.
+pub fn escaped_name(token: Token) -> Result<String> {
+    const ESCAPED_BACKTICK: &str = "\\u0060";
+    let content = token.text[1..token.text.len() - 1].replace("``", "`");
+    let mut rest = content.as_str();
+    let mut name = String::with_capacity(rest.len());
+    while let Some((before, escape)) = rest.split_once('\\') {
+        name.push_str(before);
+        let mut after = escape;
+        if let Some(after_pair) = escape.strip_prefix('\\') {
+            name.push_str("\\\\");
+            after = after_pair;
+        } else if escape.starts_with('u')
+            && let Some((character, length)) = unicode(escape)
+        {
+            name.push(character);
+            after = &escape[length..];
+            // Neo4j would end the name here, which lets a name that a program has quoted add clauses to its statement.
+            if character == '`' {
+                let message = "\\u0060 stands for a backtick, which must be doubled in a name: \
+                               write a backslash as \\u005C";
+                let single = || Error::syntax(token.offset, "InvalidUnicodeLiteral", message);
+                after = after.strip_prefix(ESCAPED_BACKTICK).ok_or_else(single)?;
+            }
+        } else {
+            name.push('\\');
+        }
+        rest = after;
+    }
+    Ok(name + rest)
+}
+
 /// The character of `uXXXX`, of two such that are a surrogate pair, or of `UXXXXXXXX`; with the length of that.
 fn unicode(escape: &str) -> Option<(char, usize)> {
     let number = |from: usize, digits: usize| {

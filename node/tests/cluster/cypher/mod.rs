@@ -23,6 +23,7 @@ mod planner_statistics;
 mod protocol;
 mod remote_cache;
 mod replay;
+mod scripts;
 mod search;
 mod shell;
 mod statement_statistics;

@@ -80,3 +80,16 @@ SHOW SETTINGS 'dbms.security.auth_enabled' YIELD name, value
 CALL dbms.listConfig('auth_enabled') YIELD name, value
 CALL dbms.clientConfig() YIELD name, value WHERE name = 'dbms.security.auth_enabled' RETURN value
 CREATE ALIAS other FOR DATABASE neo4j
+
+// Unicode escapes in names
+RETURN keys({`a\u0041b`: 1}) AS v
+RETURN keys({`a\\u0041b`: 1}) AS v
+RETURN keys({`a\\\u0041b`: 1}) AS v
+RETURN keys({`a\u005Cu0041b`: 1}) AS v
+RETURN keys({`a\u005C\u005Cu0041b`: 1}) AS v
+RETURN keys({`a\u0060\u0060b`: 1}) AS v
+RETURN keys({`a\u000Ab\uD83D\uDE00`: 1}) AS v
+RETURN keys({`C:\Users\n\U00000041`: 1}) AS v
+RETURN keys({`a\u0060: 1}) AS v // `
+RETURN keys({`C:\users`: 1}) AS v
+CREATE (n:`\u00C4`)-[r:`\u00D6`]->() RETURN labels(n) AS `\u00DC`, type(r) AS t

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
+use kotoba_graph::quoting::quoted;
 use serde::{Deserialize, Serialize};
 
 pub(super) const SHOW_INDEXES: &str = "SHOW INDEXES YIELD *";
@@ -147,10 +148,6 @@ fn text(value: &Row) -> &str {
 
 fn texts(list: &Row) -> impl Iterator<Item = &str> {
     list.as_array().into_iter().flatten().map(text)
-}
-
-fn quoted(name: &str) -> String {
-    format!("`{}`", name.replace('`', "``"))
 }
 
 #[cfg(test)]

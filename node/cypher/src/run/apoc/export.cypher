@@ -28,8 +28,8 @@
 //   relationshipStatements :: ANY, schemaStatements :: ANY, cleanupStatements :: ANY)
 // Returns a script that creates the graph and its schema, with `batchSize` nodes and relationships in each row. The
 // file must be null, and `config` must have `stream: true`. It also takes `format`, `cypherFormat` (`create` or
-// `updateAll`), `useOptimizations`, `separateFiles`, `ifNotExists`, `saveIndexNames`, `saveConstraintNames` and
-// `awaitForIndexes`.
+// `updateAll`), `useOptimizations`, `separateFiles`, `ifNotExists`, `saveIndexNames`, `saveConstraintNames`,
+// `awaitForIndexes` and `multipleRelationshipsWithType`. Without the last, `updateAll` merges parallel relationships.
 
 // READ apoc.export.cypher.data(nodes :: LIST<NODE>, rels :: LIST<RELATIONSHIP>, file = '' :: STRING,
 //   config = {} :: MAP) :: (file :: STRING, batches :: INTEGER, source :: STRING, format :: STRING,

@@ -1,5 +1,6 @@
 //! Writes values as the text of Cypher, for `apoc.text.toCypher` and `apoc.export.cypher.*`.
 
+use kotoba_graph::quoting::quoted_if_needed;
 use kotoba_graph::value::Value;
 
 use super::options::Config;
@@ -15,18 +16,12 @@ pub const GROUP: Group = Group {
     procedures: &[("kotoba.toCypher", |call| Box::pin(to_cypher(call)))],
 };
 
-/// Returns a label, a type or a key, in backticks if it needs them.
-pub fn name(text: &str) -> String {
-    let is_plain = |character: char| character.is_ascii_alphanumeric() || character == '_';
-    if text.starts_with(|first: char| !first.is_ascii_digit()) && text.chars().all(is_plain) {
-        return text.to_owned();
-    }
-    format!("`{}`", text.replace('`', "``"))
-}
-
 /// Returns labels or a type as a pattern has them, as in `:A:B`.
 pub fn names<'a>(labels: impl IntoIterator<Item = &'a String>) -> String {
-    labels.into_iter().map(|label| format!(":{}", name(label))).collect()
+    labels
+        .into_iter()
+        .map(|label| format!(":{}", quoted_if_needed(label)))
+        .collect()
 }
 
 /// The result has no line break, because tools divide a script at a semicolon that ends a line.
@@ -72,7 +67,9 @@ pub fn list_of(texts: impl IntoIterator<Item = String>) -> String {
 }
 
 fn map_of<'a>(entries: impl IntoIterator<Item = (&'a String, String)>) -> String {
-    let texts = entries.into_iter().map(|(key, text)| format!("{}:{text}", name(key)));
+    let texts = entries
+        .into_iter()
+        .map(|(key, text)| format!("{}:{text}", quoted_if_needed(key)));
     format!("{{{}}}", Vec::from_iter(texts).join(","))
 }
 
@@ -158,7 +155,7 @@ impl Writer<'_> {
         let mut ends = Vec::new();
         for (option, node) in ["start", "end"].into_iter().zip(element.ends.into_iter().flatten()) {
             ends.push(match self.config.text(option)? {
-                Some(variable) => format!("({})", name(variable)),
+                Some(variable) => format!("({})", quoted_if_needed(variable)),
                 None => self.node(&Datum::Node(node)).await?,
             });
         }
@@ -168,7 +165,7 @@ impl Writer<'_> {
 
     /// The option names the variable.
     async fn content(&self, option: &str, element: &Element) -> Result<String> {
-        let variable = self.config.text(option)?.map(name).unwrap_or_default();
+        let variable = self.config.text(option)?.map(quoted_if_needed).unwrap_or_default();
         let properties = self.map(&element.properties).await?;
         Ok(format!("{variable}{} {properties}", names(&element.names)))
     }

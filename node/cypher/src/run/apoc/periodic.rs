@@ -191,7 +191,7 @@ impl Action<'_> {
                 Nested::compile(call, self.text, if declares { &no_variables } else { row }, &parameters).await
             }
             BatchMode::Batch if !reads_batch && !names.is_empty() => {
-                let item = |name: &String| format!("_batch.`{0}` AS `{0}`", name.replace('`', "``"));
+                let item = |name: &String| format!("_batch.{0} AS {0}", kotoba_graph::quoting::quoted(name));
                 let items = Vec::from_iter(names.iter().map(item)).join(", ");
                 let text = format!("UNWIND $_batch AS _batch WITH {items}\n{}", self.text);
                 Nested::compile(call, &text, &no_variables, &parameters).await

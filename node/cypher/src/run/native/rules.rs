@@ -1,6 +1,7 @@
 //! The rows of SHOW INDEXES and SHOW CONSTRAINTS, in Neo4j's words.
 
 use kotoba_graph::id::SLOTS;
+use kotoba_graph::quoting;
 use kotoba_graph::schema::{Definition, Kind, Rule, Schema, Search, State};
 use kotoba_graph::value::{Properties, Value};
 
@@ -149,24 +150,20 @@ fn config_text(search: &Search) -> String {
     Vec::from_iter(search.config().into_iter().map(entry)).join(",")
 }
 
-fn escaped(name: &str) -> String {
-    format!("`{}`", name.replace('`', "``"))
-}
-
 /// What creates it again.
 fn statement(rule: &Rule) -> String {
-    creating_statement(&format!(" {}", escaped(&rule.name)), &rule.definition)
+    creating_statement(&format!(" {}", quoting::quoted(&rule.name)), &rule.definition)
 }
 
 /// `naming` stands between `INDEX` or `CONSTRAINT` and `FOR`. It is empty, or begins with a space.
 pub fn creating_statement(naming: &str, definition: &Definition) -> String {
-    let label = Vec::from_iter(definition.labels().map(|label| escaped(label))).join("|");
+    let label = Vec::from_iter(definition.labels().map(|label| quoting::quoted(label))).join("|");
     let (variable, subject) = if definition.of_edges {
         ("r", format!("()-[r:{label}]-()"))
     } else {
         ("n", format!("(n:{label})"))
     };
-    let property = |key: &String| format!("{variable}.{}", escaped(key));
+    let property = |key: &String| format!("{variable}.{}", quoting::quoted(key));
     let listed = Vec::from_iter(definition.properties.iter().map(property));
     let properties = listed.join(", ");
     let requirement = match &definition.kind {

@@ -215,7 +215,7 @@ impl<'a> Parser<'a> {
         let Token { kind, text, offset, .. } = self.peek();
         let text = match kind {
             Kind::Word => text.to_owned(),
-            Kind::Escaped => text[1..text.len() - 1].replace("``", "`"),
+            Kind::Escaped => super::lexer::escaped_name(self.peek())?,
             _ => return Err(self.expected("a name")),
         };
         self.position += 1;

@@ -72,7 +72,7 @@ fn check_options(call: &Invocation<'_>, file: &Datum, config: Config) -> Result<
     }
     config.choice("compression", &["NONE"])?;
     config.choice("charset", &["UTF-8"])?;
-    for option in ["bulkImport", "sampling", "multipleRelationshipsWithType"] {
+    for option in ["bulkImport", "sampling"] {
         if config.flag(option, false)? {
             return Err(call.failure(format!("the option {option} is not supported")));
         }

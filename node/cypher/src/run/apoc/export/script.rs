@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::mem;
 
+use kotoba_graph::quoting::{quoted, quoted_if_needed};
 use kotoba_graph::schema::{Rule, Schema};
 
 use super::progress::{Progress, size_option};
@@ -13,13 +14,14 @@ use super::source::Source;
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::run::Invocation;
-use crate::run::apoc::literal::{self, list_of, name, names};
+use crate::run::apoc::literal::{self, list_of, names};
 use crate::run::apoc::options::Config;
 use crate::run::apoc::subgraph::Element;
 use crate::run::native::creating_statement;
 
 const IMPORT_LABEL: &str = "`UNIQUE IMPORT LABEL`";
 const IMPORT_ID: &str = "`UNIQUE IMPORT ID`";
+const IMPORT_RELATIONSHIP_ID: &str = "`UNIQUE IMPORT ID REL`";
 const IMPORT_CONSTRAINT: &str = "UNIQUE_IMPORT_NAME";
 const DEFAULT_ROWS_OF_A_STATEMENT: i64 = 20;
 const DEFAULT_INDEX_WAIT_S: i64 = 300;
@@ -37,6 +39,8 @@ struct Options {
     await_indexes: String,
     /// This is `CREATE` or `MERGE`.
     verb: &'static str,
+    /// Each relationship is merged by a temporary id, so that parallel relationships stay apart.
+    identifies_relationships: bool,
     rows_of_a_statement: usize,
     gives_rows_as_parameter: bool,
     if_not_exists: &'static str,
@@ -66,6 +70,7 @@ impl Options {
             commit,
             await_indexes,
             verb: if creates { "CREATE" } else { "MERGE" },
+            identifies_relationships: config.flag("multipleRelationshipsWithType", false)? && !creates,
             rows_of_a_statement: match unwinding {
                 "NONE" => 1,
                 _ => size_option(call, optimizations, "unwindBatchSize", DEFAULT_ROWS_OF_A_STATEMENT)?,
@@ -96,7 +101,7 @@ impl Options {
                 true => self.saves_constraint_names,
                 false => self.saves_index_names,
             };
-            let own_name = saves_name.then(|| format!(" {}", name(&rule.name)));
+            let own_name = saves_name.then(|| format!(" {}", name_of(rule)));
             let naming = own_name.unwrap_or_default() + self.if_not_exists;
             creating_statement(&naming, &rule.definition) + ";\n"
         };
@@ -118,6 +123,16 @@ impl Options {
             }
         }
         self.transaction(&statements)
+    }
+}
+
+/// Returns the name of an index or a constraint. Some words would be taken for the keywords that can stand in its place.
+fn name_of(rule: &Rule) -> String {
+    let is_keyword = ["FOR", "IF", "NOT", "ON"].contains(&rule.name.to_ascii_uppercase().as_str());
+    if is_keyword {
+        quoted(&rule.name)
+    } else {
+        quoted_if_needed(&rule.name)
     }
 }
 
@@ -144,7 +159,7 @@ impl Key {
             Some(Key {
                 values: list_of(values.collect::<Option<Vec<_>>>()?),
                 label: Some(rule.definition.label.clone()),
-                properties: properties.iter().map(|key| name(key)).collect(),
+                properties: properties.iter().map(|key| quoted_if_needed(key)).collect(),
             })
         };
         unique.find_map(key_by).unwrap_or_else(|| Key {
@@ -158,7 +173,7 @@ impl Key {
     fn pattern(&self, variable: &str) -> String {
         let entry = |(position, key)| format!("{key}: row.{variable}[{position}]");
         let entries = Vec::from_iter(self.properties.iter().enumerate().map(entry)).join(", ");
-        let label = self.label.as_deref().map_or(IMPORT_LABEL.to_owned(), name);
+        let label = self.label.as_deref().map_or(IMPORT_LABEL.to_owned(), quoted_if_needed);
         format!("({variable}:{label} {{{entries}}})")
     }
 }
@@ -170,6 +185,7 @@ struct Script {
     nodes: Groups,
     relationships: Groups,
     nodes_without_key: usize,
+    relationships_with_id: usize,
 }
 
 impl Script {
@@ -194,14 +210,21 @@ impl Script {
             Some([start, end]) => {
                 let source = Key::of(&Element::read(call.context, &Datum::Node(start)).await?, schema);
                 let target = Key::of(&Element::read(call.context, &Datum::Node(end)).await?, schema);
+                let mut id_property = String::new();
+                let mut id_field = String::new();
+                if self.options.identifies_relationships {
+                    self.relationships_with_id += 1;
+                    id_property = format!(" {{{IMPORT_RELATIONSHIP_ID}: row.id}}");
+                    id_field = format!("id:{},", element.id);
+                }
                 let clauses = format!(
-                    "MATCH {}\nMATCH {}\n{verb} (source)-[rel{}]->(target) SET rel += row.properties",
+                    "MATCH {}\nMATCH {}\n{verb} (source)-[rel{}{id_property}]->(target) SET rel += row.properties",
                     source.pattern("source"),
                     target.pattern("target"),
                     names(&element.names),
                 );
                 let (source, target) = (source.values, target.values);
-                let row = format!("{{source:{source},target:{target},properties:{properties}}}");
+                let row = format!("{{{id_field}source:{source},target:{target},properties:{properties}}}");
                 (&mut self.relationships, clauses, row)
             }
         };
@@ -223,6 +246,14 @@ impl Script {
     }
 
     fn cleanup(&self, batch_size: usize) -> String {
+        let removal = self.options.transaction(&format!(
+            "MATCH ()-[rel]->() WHERE rel.{IMPORT_RELATIONSHIP_ID} IS NOT NULL \
+             WITH rel LIMIT {batch_size} REMOVE rel.{IMPORT_RELATIONSHIP_ID};\n"
+        ));
+        self.cleanup_of_nodes(batch_size) + &removal.repeat(self.relationships_with_id.div_ceil(batch_size))
+    }
+
+    fn cleanup_of_nodes(&self, batch_size: usize) -> String {
         if self.nodes_without_key == 0 {
             return String::new();
         }
@@ -255,6 +286,7 @@ pub async fn of_graph(call: &Invocation<'_>, config: Config<'_>, source: &Source
         nodes: Groups::new(),
         relationships: Groups::new(),
         nodes_without_key: 0,
+        relationships_with_id: 0,
     };
     let mut pages = source.pages(call.context);
     while let Some(page) = pages.next(call.context).await? {

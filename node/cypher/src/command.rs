@@ -14,12 +14,13 @@ pub enum Command {
     Create {
         name: Option<Argument>,
         definition: Definition,
-        /// This is the text of the expression behind `OPTIONS`, if it matters for this kind of index.
+        /// This is the text of the expression behind `OPTIONS`.
         options: Option<String>,
         if_not_exists: bool,
     },
     /// Labels and types can always be looked up, so such an index exists already.
     CreateLookupIndex {
+        options: Option<String>,
         if_not_exists: bool,
     },
     Drop {

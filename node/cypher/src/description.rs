@@ -107,7 +107,15 @@ impl Plan {
             let mut children = Vec::from_iter(before);
             let arguments = columns.clone();
             for subquery in inner(own) {
-                let mut filled = arguments.clone();
+                // The steps of `RowByRow` follow each other, whereas other subqueries are alternatives.
+                let is_step = matches!(
+                    own,
+                    Operator::Update {
+                        update: Update::RowByRow(_),
+                        ..
+                    }
+                );
+                let mut filled = if is_step { columns.clone() } else { arguments.clone() };
                 children.extend(self.chain(subquery, &mut filled, work));
                 columns.extend(filled);
             }
@@ -185,7 +193,7 @@ fn fill_columns(operator: &Operator, columns: &mut BTreeSet<Column>) {
                 }));
             }
             Update::Batches(batches) => columns.extend(batches.status),
-            Update::Set(_) | Update::Delete { .. } | Update::Subquery { .. } => {}
+            Update::Set(_) | Update::Delete { .. } | Update::Subquery { .. } | Update::RowByRow(_) => {}
         },
         Operator::Filter(_) | Operator::Sort { .. } | Operator::Skip(_) | Operator::Limit(_) => {}
     }
@@ -211,6 +219,7 @@ fn inner(operator: &Operator) -> Vec<&[Operator]> {
     };
     match update {
         Update::Merge { search: operators, .. } | Update::Subquery { operators, .. } => vec![operators],
+        Update::RowByRow(steps) => steps.iter().map(Vec::as_slice).collect(),
         _ => Vec::new(),
     }
 }
@@ -235,6 +244,7 @@ fn words(operator: &Operator) -> (&'static str, String) {
             Update::Delete { .. } => "Delete",
             Update::Merge { .. } => "Merge",
             Update::Subquery { .. } => "SubqueryForeach",
+            Update::RowByRow(_) => "RowByRow",
             Update::Batches(_) => "TransactionForeach",
         },
     };

@@ -41,6 +41,7 @@ pub use datum::Kinds;
 pub use description::{Description, Work};
 pub use error::{Error, ErrorKind};
 pub use fragment::{Fragment, PartialResult, Placement};
+pub use function::normalize_points;
 use kotoba_graph::cell;
 use kotoba_graph::schema::Schema;
 pub use language::Language;

@@ -32,6 +32,9 @@ type Result<T, E = Error> = std::result::Result<T, E>;
 
 /// The name of the call for the aggregating function, which has the same name as a procedure.
 pub const AGGREGATION: &str = "gds.graph.project()";
+/// These fields of a result are no outputs. They list the labels and the types that the database does not have.
+pub const UNUSED_LABELS: &str = "unusedLabels";
+pub const UNUSED_TYPES: &str = "unusedTypes";
 
 /// Runs a procedure, and returns its last page. It has given its other pages to the host before.
 pub fn run(host: &dyn Host, store: &Store, caller: &Caller, call: &Call) -> Result<Page> {

@@ -77,6 +77,9 @@ class Database:
         self.transaction: Transaction | None = None
         self.parameters: dict[str, Any] = {}
 
+    def has_apoc(self) -> bool:
+        return bool(self.session.run("SHOW PROCEDURES YIELD name WHERE name STARTS WITH 'apoc.'").value())
+
     def run_case(self, case: Case) -> list[Answer]:
         """Runs a case, and leaves the database empty."""
         try:

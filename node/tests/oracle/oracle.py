@@ -10,7 +10,7 @@ from database import GRAPH, connect
 from files import Answer, Difference, read_cases, read_differences, read_recording, write_recording
 
 HERE = Path(__file__).resolve().parent
-RANDOM_BATCHES = 500
+RANDOM_BATCHES = 1000
 
 
 def record(address: str, files: list[Path]) -> list[str]:
@@ -61,7 +61,9 @@ def main() -> int:
     elif arguments.command == "record-batches":
         if len(arguments.files) != 1:
             parser.error("record-batches needs the name of one file, which it overwrites")
-        files[0].write_text("\n".join(random_case(RANDOM_BATCHES)) + "\n", encoding="utf-8")
+        with connect(arguments.address) as database:
+            has_apoc = database.has_apoc()
+        files[0].write_text("\n".join(random_case(RANDOM_BATCHES, has_apoc)) + "\n", encoding="utf-8")
         failures = record(arguments.address, files)
     elif arguments.command == "verify":
         failures = check(arguments.address, files, [])

@@ -36,7 +36,21 @@ pub(super) fn parse(text: &str) -> Option<Point> {
     })?;
     let is_finite = [x, y].into_iter().chain(z).all(f64::is_finite);
     let is_place = (is_finite || is_as_printed) && (!is_geographic || y.abs() <= 90.0);
+    let x = if is_geographic && !is_as_printed {
+        wrapped_longitude(x)
+    } else {
+        x
+    };
     (entries.is_empty() && is_place).then_some(Point { srid, x, y, z })
+}
+
+/// Brings a longitude into the range from -180 to 180.
+fn wrapped_longitude(longitude: f64) -> f64 {
+    let within_one_turn = longitude % 360.0;
+    if within_one_turn.abs() <= 180.0 {
+        return within_one_turn;
+    }
+    within_one_turn - 360.0_f64.copysign(longitude)
 }
 
 /// None where a key stands twice. An entry that is null is left out.

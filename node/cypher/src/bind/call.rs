@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use super::row_by_row::barrier;
 use super::scope::{Scope, Type, Variable};
-use super::{Binder, Purpose, optionally, update};
+use super::{Binder, Purpose, update};
 use crate::builtin::{Builtin, Mode};
 use crate::datum::{Datum, Kinds};
 use crate::error::{Error, ErrorKind, Result, quoted};
@@ -54,7 +55,10 @@ impl<'a> Binder<'a> {
                 "a procedure call inside a query must name its outputs with YIELD",
             ));
         }
+        let is_eager = procedure.name.ends_with(".eager");
+        operators.extend(is_eager.then(barrier));
         operators.extend(self.called(call, procedure)?.0);
+        operators.extend(is_eager.then(barrier));
         Ok(is_void)
     }
 
@@ -71,6 +75,7 @@ impl<'a> Binder<'a> {
             Type::of(Kinds::LIST)
         };
         let columns = [self.declare(&load.variable, known)?, self.column(), self.column()];
+        self.column_facts.lines.insert(columns[0]);
         self.csv_columns = Some([columns[1], columns[2]]);
         let outputs = columns.into_iter().enumerate().collect();
         operators.extend(self.invocation(Origin::Builtin(builtin), arguments, outputs, load.variable.at)?);
@@ -102,6 +107,7 @@ impl<'a> Binder<'a> {
     }
 
     fn called(&mut self, call: &'a Call, procedure: Signature) -> Result<Called> {
+        let updates = self.updates;
         let arguments = self.inputs(call, &procedure)?;
         let (mut outputs, mut names) = (Vec::new(), Vec::new());
         match &call.yields {
@@ -129,7 +135,10 @@ impl<'a> Binder<'a> {
         if let Some(filter) = &call.filter {
             operators.push(Operator::Filter(self.predicate(filter)?));
         }
-        Ok((optionally(operators, call.is_optional), yielded))
+        if call.is_optional {
+            operators = self.applied(vec![operators], true, updates, true);
+        }
+        Ok((operators, yielded))
     }
 
     /// `outputs` are the positions of those that are used, and their columns.
@@ -152,6 +161,9 @@ impl<'a> Binder<'a> {
             Origin::Builtin(builtin) => builtin,
         };
         self.add_defaults(builtin, &mut arguments)?;
+        for (position, column) in &outputs {
+            self.column_facts.narrow(*column, builtin.outputs[*position].kinds);
+        }
         let updates = self.updates;
         let operators = match builtin.body {
             Some(text) => self.inline(builtin, super::bodies::query(text), arguments, &outputs, at)?,
@@ -212,6 +224,7 @@ impl<'a> Binder<'a> {
         let (mut variables, mut values) = (BTreeMap::new(), Vec::new());
         for (input, argument) in builtin.inputs.iter().zip(arguments) {
             let (column, known) = (self.column(), Type::of(input.kinds));
+            self.column_facts.of_bodies.insert(column);
             variables.insert(input.name.as_str(), Variable { column, known });
             values.push((column, argument));
         }

@@ -2,247 +2,403 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::builtin::{Builtin, Mode};
 use crate::datum::{Datum, Kinds};
 use crate::function::RecordPart;
-use crate::plan::{Analysis, Assignment, Change, Column, Creation, Expr, Operator, Part, QueryGraph, Source, Update};
+use crate::plan::{
+    Analysis, Assignment, Callee, Change, Column, Columns, Creation, Expr, Operator, Part, QueryGraph, Source, Update,
+};
 use crate::syntax::tree::Labels;
 
-/// The possible types of the columns that hold variables.
-pub type ColumnKinds = BTreeMap<Column, Kinds>;
+/// A node is also created under this label, which only a search for all nodes finds.
+const NO_LABEL: &str = "";
+
+/// A way to use the properties with one key, the nodes with one label, or the relationships of one type.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Access {
+    ReadNodeKey,
+    WriteNodeKey,
+    ReadEdgeKey,
+    WriteEdgeKey,
+    ReadLabel,
+    AddLabel,
+    RemoveLabel,
+    MatchNode,
+    CreateNode,
+    DeleteNode,
+    MatchEdge,
+    CreateEdge,
+    DeleteEdge,
+}
+
+const NODE_READS: [Access; 3] = [Access::ReadNodeKey, Access::ReadLabel, Access::MatchNode];
+const EDGE_READS: [Access; 2] = [Access::ReadEdgeKey, Access::MatchEdge];
+const WRITES: [Access; 8] = [
+    Access::WriteNodeKey,
+    Access::WriteEdgeKey,
+    Access::AddLabel,
+    Access::RemoveLabel,
+    Access::CreateNode,
+    Access::DeleteNode,
+    Access::CreateEdge,
+    Access::DeleteEdge,
+];
+
+/// Accesses, each with its key, label or type. `None` stands for a name that is known only when the statement runs.
+pub type Accesses = BTreeSet<(Access, Option<String>)>;
 
 #[derive(Default)]
 pub struct Footprint {
-    read_keys: Names,
-    written_keys: Names,
-    read_labels: Names,
-    added_labels: Names,
-    removed_labels: Names,
-    /// A pattern searches for nodes with these labels.
-    matched_labels: Names,
-    created_labels: Names,
-    matched_types: Names,
-    created_types: Names,
-    /// It deletes something, or calls a procedure whose reads and writes are unknown.
-    touches_anything: bool,
+    /// The accesses that the operator can make.
+    pub real: Accesses,
+    /// The accesses that Neo4j infers from the text. It omits those inside procedures and functions, and takes a key of a map
+    /// for a property.
+    pub apparent: Accesses,
 }
 
-/// A set of property keys, labels or relationship types.
+/// What the binder knows about the columns of a statement.
 #[derive(Default)]
-struct Names {
-    listed: BTreeSet<String>,
-    has_all: bool,
+pub struct ColumnFacts {
+    /// The possible types of the columns that hold variables.
+    kinds: BTreeMap<Column, Kinds>,
+    /// The columns that belong to the bodies of built-in procedures and functions.
+    pub of_bodies: Columns,
+    /// The columns whose values come from parameters or files, and so contain no nodes and no relationships.
+    pub plain: Columns,
+    /// The columns that hold a line of `LOAD CSV`.
+    pub lines: Columns,
 }
 
-/// A node without labels is created under this name, which only a search for all nodes finds.
-const NO_LABEL: &str = "";
+impl ColumnFacts {
+    /// Notes that a column has one of these types.
+    pub fn narrow(&mut self, column: Column, kinds: Kinds) {
+        let known = self.kinds.entry(column).or_insert(kinds);
+        *known = known.and(kinds);
+    }
+
+    /// Returns whether a value can neither be nor contain a node or a relationship.
+    pub fn is_plain(&self, expr: &Expr) -> bool {
+        match expr {
+            Expr::Parameter(_) => true,
+            Expr::Column(column) => self.plain.contains(column) || self.lines.contains(column),
+            // A property of an entity is a plain value too.
+            Expr::Property(subject, _) => self.is_plain(subject) || !self.kinds_of(subject).meets(Kinds::MAP),
+            Expr::Index(operands) => self.is_plain(&operands[0]),
+            _ => false,
+        }
+    }
+
+    pub fn kinds_of(&self, expr: &Expr) -> Kinds {
+        match expr {
+            Expr::Column(column) => self.kinds.get(column).copied().unwrap_or(Kinds::ANY),
+            Expr::Constant(constant) => constant.kind(),
+            Expr::Map(_) | Expr::MapProjection(..) => Kinds::MAP,
+            Expr::List(_) => Kinds::LIST,
+            _ => Kinds::ANY,
+        }
+    }
+}
 
 impl Footprint {
-    pub fn of(operator: &Operator, kinds: &ColumnKinds) -> Self {
-        let mut footprint = Footprint::default();
-        footprint.note_operator(operator, kinds);
+    pub fn of(operator: &Operator, facts: &ColumnFacts) -> Self {
+        let mut survey = Survey {
+            facts,
+            footprint: Footprint::default(),
+            constants: BTreeMap::new(),
+            new_entities: Columns::new(),
+        };
+        survey.operator(operator);
         operator.walk(&mut |part| match part {
-            Part::Expr(expr) => footprint.note_expression(expr, kinds),
-            Part::Operators(operators) => operators.iter().for_each(|inner| footprint.note_operator(inner, kinds)),
+            Part::Expr(expr) => survey.expression(expr),
+            Part::Operators(operators) => operators.iter().for_each(|inner| survey.operator(inner)),
             Part::Reads(_) | Part::Fills(_) => {}
         });
-        footprint
+        survey.footprint
     }
 
-    /// Returns whether one of the two reads what the other writes.
-    pub fn depends_on(&self, other: &Footprint) -> bool {
-        self.touches_anything || other.touches_anything || self.reads_from(other) || other.reads_from(self)
+    /// Notes that the operator returns values of these types to the client, who gets all that a node or relationship has.
+    pub fn add_result(&mut self, kinds: Kinds) {
+        let containers = Kinds::MAP | Kinds::LIST | Kinds::PATH;
+        if kinds.meets(Kinds::NODE | containers) {
+            self.apparent
+                .extend([(Access::ReadNodeKey, None), (Access::ReadLabel, None)]);
+        }
+        if kinds.meets(Kinds::EDGE | containers) {
+            self.apparent.insert((Access::ReadEdgeKey, None));
+        }
+    }
+}
+
+/// Collects the footprint of one operator.
+struct Survey<'a> {
+    facts: &'a ColumnFacts,
+    footprint: Footprint,
+    /// The columns that hold a constant, such as an argument of a procedure.
+    constants: BTreeMap<Column, Datum>,
+    /// The entities that a procedure creates. Nothing else can have read or written them when it sets their properties.
+    new_entities: Columns,
+}
+
+impl Survey<'_> {
+    fn note(&mut self, access: Access, name: Option<&str>, is_apparent: bool) {
+        let entry = (access, name.map(str::to_owned));
+        if is_apparent {
+            self.footprint.apparent.insert(entry.clone());
+        }
+        self.footprint.real.insert(entry);
     }
 
-    /// Returns whether the two can give one property or label different values.
-    pub fn overwrites(&self, other: &Footprint) -> bool {
-        self.written_keys.meets(&other.written_keys)
-            || self.added_labels.meets(&other.removed_labels)
-            || self.removed_labels.meets(&other.added_labels)
+    fn is_apparent(&self, column: Column) -> bool {
+        !self.facts.of_bodies.contains(&column)
     }
 
-    pub fn add(&mut self, other: Footprint) {
-        self.read_keys.add(other.read_keys);
-        self.written_keys.add(other.written_keys);
-        self.read_labels.add(other.read_labels);
-        self.added_labels.add(other.added_labels);
-        self.removed_labels.add(other.removed_labels);
-        self.matched_labels.add(other.matched_labels);
-        self.created_labels.add(other.created_labels);
-        self.matched_types.add(other.matched_types);
-        self.created_types.add(other.created_types);
-        self.touches_anything |= other.touches_anything;
+    fn has_apparent_subject(&self, subject: &Expr) -> bool {
+        subject.needs().is_disjoint(&self.facts.of_bodies)
     }
 
-    fn reads_from(&self, writer: &Footprint) -> bool {
-        self.read_keys.meets(&writer.written_keys)
-            || self.read_labels.meets(&writer.added_labels)
-            || self.read_labels.meets(&writer.removed_labels)
-            || self.matched_labels.meets(&writer.created_labels)
-            || self.matched_types.meets(&writer.created_types)
+    fn read_key(&mut self, subject: &Expr, key: Option<&str>) {
+        let kinds = self.facts.kinds_of(subject);
+        let is_line = subject
+            .as_column()
+            .is_some_and(|column| self.facts.lines.contains(&column));
+        for (access, kind) in [(Access::ReadNodeKey, Kinds::NODE), (Access::ReadEdgeKey, Kinds::EDGE)] {
+            if kinds.meets(kind) && !self.facts.is_plain(subject) {
+                self.note(access, key, false);
+            }
+            if kinds.meets(kind | Kinds::MAP) && !is_line && self.has_apparent_subject(subject) {
+                self.footprint.apparent.insert((access, key.map(str::to_owned)));
+            }
+        }
     }
 
-    fn note_operator(&mut self, operator: &Operator, kinds: &ColumnKinds) {
+    fn write_key(&mut self, subject: &Expr, key: Option<&str>) {
+        let kinds = self.facts.kinds_of(subject);
+        for (access, kind) in [(Access::WriteNodeKey, Kinds::NODE), (Access::WriteEdgeKey, Kinds::EDGE)] {
+            if kinds.meets(kind) {
+                self.note(access, key, self.has_apparent_subject(subject));
+            }
+        }
+    }
+
+    fn constant<'e>(&'e self, expr: &'e Expr) -> Option<&'e Datum> {
+        match expr {
+            Expr::Constant(constant) => Some(constant),
+            Expr::Column(column) => self.constants.get(column),
+            _ => None,
+        }
+    }
+
+    fn constant_name(&self, expr: &Expr) -> Option<String> {
+        self.constant(expr)?.as_str().map(str::to_owned)
+    }
+
+    fn operator(&mut self, operator: &Operator) {
         match operator {
-            Operator::Expand(Source::Match(graph)) => self.note_pattern(graph),
-            Operator::Expand(Source::Call { .. }) => self.touches_anything = true,
-            Operator::Update { update, .. } => self.note_update(update, kinds),
+            Operator::Project(values) => {
+                for (column, value) in values {
+                    if let Expr::Constant(constant) = value
+                        && !self.is_apparent(*column)
+                    {
+                        self.constants.insert(*column, constant.clone());
+                    }
+                }
+            }
+            Operator::Expand(Source::Match(graph)) => self.pattern(graph),
+            Operator::Expand(Source::Call {
+                procedure: Callee::Native { builtin, .. },
+                arguments,
+                ..
+            }) => self.call(builtin, arguments),
+            Operator::Update { update, .. } => self.update(update),
             _ => {}
         }
     }
 
-    fn note_pattern(&mut self, graph: &QueryGraph) {
-        // A new node has no relationships, so only a pattern that is a single node can find it.
-        let is_linked = |node: &Column| graph.links.iter().any(|link| link.ends.contains(node));
-        for node in graph
-            .nodes
-            .iter()
-            .filter(|node| graph.columns.contains(node) && !is_linked(node))
-        {
+    /// Notes the accesses of a procedure that is written in Rust.
+    fn call(&mut self, builtin: &Builtin, arguments: &[Expr]) {
+        let second = arguments.get(1).and_then(|name| self.constant_name(name));
+        let (accesses, name): (&[Access], _) = match builtin.name {
+            "apoc.lock.all" | "apoc.lock.nodes" | "apoc.lock.rels" => return,
+            "apoc.create.relationship" => (&[Access::CreateEdge], second),
+            "db.create.setNodeVectorProperty" => (&[Access::WriteNodeKey], second),
+            "db.create.setRelationshipVectorProperty" => (&[Access::WriteEdgeKey], second),
+            name if name.starts_with("apoc.atomic.") && name != "apoc.atomic.update" => {
+                (&[Access::WriteNodeKey, Access::WriteEdgeKey], second)
+            }
+            "kotoba.candidates" | "db.index.vector.queryNodes" | "db.index.fulltext.queryNodes" => (&NODE_READS, None),
+            "kotoba.searchVectors" if matches!(arguments[4], Expr::Constant(Datum::Boolean(false))) => {
+                (&NODE_READS, None)
+            }
+            // An algorithm reads a projection instead of the graph.
+            _ if builtin.is_job() && builtin.mode == Mode::Read => return,
+            _ => match builtin.mode {
+                Mode::Function | Mode::Aggregate | Mode::Default | Mode::Dbms | Mode::Schema => return,
+                Mode::Read => (&[NODE_READS.as_slice(), &EDGE_READS].concat(), None),
+                Mode::Write => (&[NODE_READS.as_slice(), &EDGE_READS, &WRITES].concat(), None),
+            },
+        };
+        for access in accesses {
+            self.note(*access, name.as_deref(), false);
+        }
+    }
+
+    fn pattern(&mut self, graph: &QueryGraph) {
+        for node in graph.nodes.iter().filter(|node| graph.columns.contains(node)) {
             let label = graph.conditions.iter().find_map(|condition| match condition {
                 Expr::HasLabels(subject, labels) if subject.as_column() == Some(*node) => labels.name(),
                 _ => None,
             });
-            self.matched_labels.insert(label.as_deref());
+            self.note(Access::MatchNode, label.as_deref(), self.is_apparent(*node));
         }
         for link in &graph.links {
-            self.matched_types.listed.extend(link.types.iter().cloned());
-            self.matched_types.has_all |= link.types.is_empty();
+            if let Some(repeated) = &link.repeated {
+                self.pattern(&repeated.graph);
+                continue;
+            }
+            let is_apparent = self.is_apparent(link.column);
+            for name in &link.types {
+                self.note(Access::MatchEdge, Some(name), is_apparent);
+            }
+            if link.types.is_empty() {
+                self.note(Access::MatchEdge, None, is_apparent);
+            }
         }
     }
 
-    fn note_update(&mut self, update: &Update, kinds: &ColumnKinds) {
+    fn update(&mut self, update: &Update) {
         match update {
-            Update::Create(creations) => creations.iter().for_each(|creation| self.note_creation(creation)),
-            Update::Set(assignments) => assignments
-                .iter()
-                .for_each(|assignment| self.note_assignment(assignment, kinds)),
+            Update::Create(creations) => creations.iter().for_each(|creation| self.creation(creation)),
+            Update::Set(assignments) => assignments.iter().for_each(|assignment| self.assignment(assignment)),
             Update::Merge {
                 create,
                 on_create,
                 on_match,
                 ..
             } => {
-                create.iter().for_each(|creation| self.note_creation(creation));
+                create.iter().for_each(|creation| self.creation(creation));
                 for assignment in on_create.iter().chain(on_match) {
-                    self.note_assignment(assignment, kinds);
+                    self.assignment(assignment);
                 }
             }
-            Update::Delete { .. } | Update::Batches(_) => self.touches_anything = true,
-            Update::Subquery { .. } => {}
+            Update::Delete { targets, .. } => {
+                for target in targets {
+                    let is_apparent = self.has_apparent_subject(target);
+                    self.note(Access::DeleteEdge, None, is_apparent);
+                    if self.facts.kinds_of(target) != Kinds::EDGE {
+                        self.note(Access::DeleteNode, None, is_apparent);
+                    }
+                }
+            }
+            Update::Subquery { .. } | Update::RowByRow(_) | Update::Batches(_) => {}
         }
     }
 
-    fn note_creation(&mut self, creation: &Creation) {
+    fn creation(&mut self, creation: &Creation) {
         match creation {
             Creation::Node {
-                labels, dynamic_labels, ..
+                column,
+                labels,
+                dynamic_labels,
+                ..
             } => {
-                self.created_labels.insert(Some(NO_LABEL));
-                self.created_labels.listed.extend(labels.iter().cloned());
-                self.created_labels.has_all |= !dynamic_labels.is_empty();
+                let is_apparent = self.is_apparent(*column);
+                for label in labels.iter().map(String::as_str).chain([NO_LABEL]) {
+                    self.note(Access::CreateNode, Some(label), is_apparent);
+                }
+                if !dynamic_labels.is_empty() {
+                    self.note(Access::CreateNode, None, is_apparent);
+                }
+                self.new_entities.extend((!is_apparent).then_some(*column));
             }
             Creation::Edge {
+                column,
                 edge_type,
                 dynamic_type,
                 ..
-            } => self.created_types.insert(dynamic_type.is_none().then_some(edge_type)),
+            } => {
+                let name = dynamic_type.is_none().then_some(edge_type.as_str());
+                self.note(Access::CreateEdge, name, self.is_apparent(*column));
+            }
             Creation::Path(..) => {}
         }
     }
 
-    fn note_assignment(&mut self, assignment: &Assignment, kinds: &ColumnKinds) {
+    fn assignment(&mut self, assignment: &Assignment) {
+        let target = &assignment.target;
+        let is_new = target
+            .as_column()
+            .is_some_and(|column| self.new_entities.contains(&column));
         match &assignment.change {
+            Change::Labels { .. } if is_new => self.note(Access::CreateNode, None, false),
+            Change::Entries(_) | Change::Properties { .. } if is_new => {}
             Change::Entries(entries) => {
                 for (key, _) in entries {
-                    self.written_keys.insert(constant_name(key));
+                    self.write_key(target, self.constant_name(key).as_deref());
                 }
             }
             Change::Properties {
                 values: Expr::Map(entries),
                 replaces: false,
-            } => self
-                .written_keys
-                .listed
-                .extend(entries.iter().map(|(key, _)| key.clone())),
+            } => entries.iter().for_each(|(key, _)| self.write_key(target, Some(key))),
             Change::Properties { values, .. } => {
-                self.written_keys.insert(None);
+                self.write_key(target, None);
                 // `SET n = other` reads all properties of the other entity.
-                let known = values.as_column().and_then(|column| kinds.get(&column));
-                self.read_keys.has_all |= known.is_some_and(|kinds| !kinds.meets(Kinds::MAP));
+                if !self.facts.kinds_of(values).meets(Kinds::MAP) {
+                    self.read_key(values, None);
+                }
             }
             Change::Labels { labels, adds } => {
-                let names = if *adds {
-                    &mut self.added_labels
-                } else {
-                    &mut self.removed_labels
-                };
-                labels.iter().for_each(|label| names.insert(constant_name(label)));
+                let access = if *adds { Access::AddLabel } else { Access::RemoveLabel };
+                for label in labels {
+                    let name = self.constant_name(label);
+                    self.note(access, name.as_deref(), self.has_apparent_subject(target));
+                }
             }
         }
     }
 
-    fn note_expression(&mut self, expr: &Expr, kinds: &ColumnKinds) {
-        let may_be_entity = |subject: &Expr| match subject {
-            Expr::Column(column) => kinds.get(column).is_none_or(|kinds| kinds.meets(Kinds::ENTITY)),
-            Expr::Constant(_) | Expr::Parameter(_) | Expr::Map(_) | Expr::List(_) => false,
-            _ => true,
-        };
+    fn expression(&mut self, expr: &Expr) {
         match expr {
-            Expr::Property(subject, key) if may_be_entity(subject) => self.read_keys.insert(Some(key)),
-            Expr::Index(operands) if matches!(operands[1], Expr::Constant(Datum::Integer(_))) => {}
-            Expr::Index(operands) if may_be_entity(&operands[0]) => self.read_keys.insert(constant_name(&operands[1])),
-            Expr::MapProjection(subject, takes_all, entries) if may_be_entity(subject) => {
-                self.read_keys.has_all |= takes_all;
-                let properties = entries.iter().filter(|(_, value)| value.is_none());
-                self.read_keys.listed.extend(properties.map(|(key, _)| key.clone()));
+            Expr::Property(subject, key) => self.read_key(subject, Some(key)),
+            Expr::Index(operands) => {
+                let [subject, index] = &**operands;
+                if self.facts.kinds_of(index).meets(Kinds::STRING) {
+                    self.read_key(subject, self.constant_name(index).as_deref());
+                }
             }
-            Expr::Record(RecordPart::Labels, _) => self.read_labels.insert(None),
-            Expr::Record(_, subject) if may_be_entity(subject) => self.read_keys.insert(None),
+            Expr::MapProjection(subject, takes_all, entries) => {
+                for (key, _) in entries.iter().filter(|(_, value)| value.is_none()) {
+                    self.read_key(subject, Some(key));
+                }
+                if *takes_all {
+                    self.read_key(subject, None);
+                }
+            }
+            Expr::Record(RecordPart::Labels, subject) => {
+                self.note(Access::ReadLabel, None, self.has_apparent_subject(subject));
+            }
+            Expr::Record(_, subject) => self.read_key(subject, None),
             Expr::Function(function, arguments) => {
-                let reads_properties = |(argument, takes)| takes == &Kinds::KEYED && may_be_entity(argument);
-                self.read_keys.has_all |= arguments.iter().zip(function.takes).any(reads_properties);
+                for (argument, takes) in arguments.iter().zip(function.takes) {
+                    if *takes == Kinds::KEYED
+                        && self.facts.kinds_of(argument).meets(Kinds::ENTITY)
+                        && !self.facts.is_plain(argument)
+                    {
+                        self.read_key(argument, None);
+                    }
+                }
             }
-            Expr::HasLabels(_, labels) => self.note_labels(labels),
+            Expr::HasLabels(subject, labels) => self.labels(labels, self.has_apparent_subject(subject)),
             _ => {}
         }
     }
 
-    fn note_labels(&mut self, labels: &Labels) {
+    fn labels(&mut self, labels: &Labels, is_apparent: bool) {
         match labels {
-            Labels::Name(name) => self.read_labels.insert(Some(name)),
-            Labels::Wildcard => self.read_labels.insert(None),
-            Labels::Not(inner) => self.note_labels(inner),
-            Labels::All(all) | Labels::Any(all) => all.iter().for_each(|inner| self.note_labels(inner)),
+            Labels::Name(name) => self.note(Access::ReadLabel, Some(name), is_apparent),
+            Labels::Wildcard => self.note(Access::ReadLabel, None, is_apparent),
+            Labels::Not(inner) => self.labels(inner, is_apparent),
+            Labels::All(all) | Labels::Any(all) => all.iter().for_each(|inner| self.labels(inner, is_apparent)),
         }
-    }
-}
-
-fn constant_name(expr: &Expr) -> Option<&str> {
-    match expr {
-        Expr::Constant(name) => name.as_str(),
-        _ => None,
-    }
-}
-
-impl Names {
-    /// `None` stands for a name that is known only when the statement runs.
-    fn insert(&mut self, name: Option<&str>) {
-        self.listed.extend(name.map(str::to_owned));
-        self.has_all |= name.is_none();
-    }
-
-    fn add(&mut self, other: Names) {
-        self.listed.extend(other.listed);
-        self.has_all |= other.has_all;
-    }
-
-    fn is_empty(&self) -> bool {
-        !self.has_all && self.listed.is_empty()
-    }
-
-    fn meets(&self, other: &Names) -> bool {
-        self.has_all && !other.is_empty()
-            || other.has_all && !self.is_empty()
-            || !self.listed.is_disjoint(&other.listed)
     }
 }

@@ -73,7 +73,9 @@ impl<'a> Binder<'a> {
                     return self.builtin(builtin.ok_or_else(unknown)?, false, arguments, at);
                 };
                 self.random_calls += usize::from(function.is_random());
-                self.own_random_calls += usize::from(function.is_random() && self.inlined_bodies == 0);
+                // Neo4j allows uuid() in an aggregating function, although it refuses the other random functions there.
+                let is_refused = function.is_random() && function.name != "uuid";
+                self.own_random_calls += usize::from(is_refused && self.inlined_bodies == 0);
                 let arguments = self.arguments(name, function.takes, function.required, arguments, at)?;
                 Ok((Expr::Function(function, arguments), Type::of(function.gives)))
             }
@@ -216,6 +218,11 @@ impl<'a> Binder<'a> {
                 "the argument of an aggregating function cannot be random: compute the value in an earlier WITH";
             return Err(Error::syntax(at.0, "NonConstantExpression", message));
         }
+        let mut known = Type::of(aggregation.signature().1);
+        // In a user's statement, a more exact type would turn errors of single rows into errors of the whole statement.
+        if aggregation == Aggregation::Collect && self.inlined_bodies > 0 {
+            known.elements = self.column_facts.kinds_of(&arguments[0]);
+        }
         let column = self.column();
         aggregates.push(Aggregate {
             column,
@@ -224,7 +231,7 @@ impl<'a> Binder<'a> {
             arguments,
         });
         self.grouped = grouped;
-        Ok((Expr::Column(column), Type::of(aggregation.signature().1)))
+        Ok((Expr::Column(column), known))
     }
 }
 

@@ -5,6 +5,7 @@
 mod batches;
 mod bodies;
 mod call;
+mod conflicts;
 mod expression;
 mod footprint;
 mod function;
@@ -23,7 +24,7 @@ use std::collections::BTreeMap;
 use std::mem;
 use std::ops::Range;
 
-use self::footprint::ColumnKinds;
+use self::footprint::ColumnFacts;
 use self::projection::Grouped;
 use self::scope::{Scope, Type, Variable};
 use self::size::PlanSize;
@@ -129,7 +130,7 @@ fn of_query(
         mentioned: Vec::new(),
         mentioned_names: Vec::new(),
         item_names: BTreeMap::new(),
-        column_kinds: ColumnKinds::new(),
+        column_facts: ColumnFacts::default(),
         dereferenced: Vec::new(),
         grouped: Grouped::default(),
         random_calls: 0,
@@ -220,12 +221,12 @@ struct Binder<'a> {
     mentioned_names: Vec<&'a str>,
     /// For the column of each item of a projection, the part of `mentioned_names` that the item uses.
     item_names: BTreeMap<Column, Range<usize>>,
-    column_kinds: ColumnKinds,
+    column_facts: ColumnFacts,
     /// Every use of a variable whose record is read, in order.
     dereferenced: Vec<Column>,
     grouped: Grouped<'a>,
     random_calls: usize,
-    /// The number of those calls that are not in a built-in body.
+    /// The number of those calls that an aggregating function refuses in its argument.
     own_random_calls: usize,
     updates: usize,
     /// Those of them that are committed in batches.
@@ -250,8 +251,12 @@ enum Purpose {
 
 impl<'a> Binder<'a> {
     fn column(&mut self) -> Column {
+        let column = self.columns;
         self.columns += 1;
-        self.columns - 1
+        if self.inlined_bodies > 0 {
+            self.column_facts.of_bodies.insert(column);
+        }
+        column
     }
 
     /// Returns the operator that fills the variables of a statement in a string.
@@ -328,7 +333,7 @@ impl<'a> Binder<'a> {
                             "RETURN * needs at least one variable in scope",
                         ));
                     }
-                    return Ok((self.with_writes_row_by_row(operators), outputs));
+                    return Ok((operators, outputs));
                 }
                 ClauseKind::Subquery {
                     batches: Some(batches), ..
@@ -342,7 +347,7 @@ impl<'a> Binder<'a> {
                 return misplaced("a query must end with RETURN or with a clause that writes");
             }
         }
-        Ok((self.with_writes_row_by_row(operators), Vec::new()))
+        Ok((operators, Vec::new()))
     }
 
     /// Returns whether the first clause of `CALL { }` is a WITH that uses variables of the caller.
@@ -392,6 +397,9 @@ impl<'a> Binder<'a> {
             ClauseKind::Unwind(list, name) => {
                 let (list, known) = self.expression(list)?;
                 let column = self.declare(name, known.element())?;
+                if self.column_facts.is_plain(&list) {
+                    self.column_facts.plain.insert(column);
+                }
                 operators.push(Operator::Expand(Source::Unwind(column, list)));
             }
             ClauseKind::Let(definitions) => {

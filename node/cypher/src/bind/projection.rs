@@ -7,7 +7,7 @@ use super::scope::{Scope, Variable};
 use super::{Binder, Outputs};
 use crate::datum::{Datum, Kinds};
 use crate::error::{Error, Result, quoted};
-use crate::plan::{Aggregate, Column, Expr, Grouping, Operator};
+use crate::plan::{Aggregate, Analysis, Column, Columns, Expr, Grouping, Operator};
 use crate::syntax::tree::{self, ExprKind, GroupBy, Item, Place, Projection};
 
 /// What an expression sees behind an aggregation or a DISTINCT, beside the variables of its scope.
@@ -42,7 +42,13 @@ fn root_of(expr: &tree::Expr) -> Option<&str> {
 
 impl<'a> Binder<'a> {
     pub(super) fn projected(&mut self, expr: &tree::Expr) -> Result<Option<Variable>> {
-        self.spend(self.grouped.projected.len(), expr.at)?;
+        self.spend(self.grouped.projected.len() + self.scope.grouping_keys.len(), expr.at)?;
+        if let Some((_, key)) = self.scope.grouping_keys.iter().rfind(|(known, _)| *known == expr)
+            && root_of(expr).is_some_and(|root| self.scope.get(root).is_none())
+        {
+            self.mentioned.push(key.column);
+            return Ok(Some(*key));
+        }
         let Grouped { projected, locals, .. } = &self.grouped;
         let found = projected
             .iter()
@@ -146,6 +152,9 @@ impl<'a> Binder<'a> {
                 (Expr::Column(column), known) => (column, known),
                 (value, known) => {
                     let column = self.column();
+                    if self.column_facts.is_plain(&value) {
+                        self.column_facts.plain.insert(column);
+                    }
                     values.push((column, value));
                     self.item_names.insert(column, first_name..self.mentioned_names.len());
                     (column, known)
@@ -214,8 +223,25 @@ impl<'a> Binder<'a> {
             self.variable(name, at)?;
         }
         (self.grouped.input, self.grouped.aggregates) = (input, Some(Vec::new()));
+        let outer_keys = self.scope.grouping_keys.len();
+        let properties = visible
+            .iter()
+            .filter(|(item, _)| has_list && root_of(&item.value).is_some());
+        self.scope
+            .grouping_keys
+            .extend(properties.map(|(item, key)| (&item.value, *key)));
         let (totals, values) = self.items(items.iter().filter(|item| !is_key(item)))?;
+        self.scope.grouping_keys.truncate(outer_keys);
         let aggregates = mem::take(&mut self.grouped).aggregates.unwrap_or_default();
+        // An imported variable beside an aggregating function is a grouping key too, so an empty input gives no row.
+        if self.inlined_bodies == 0 && self.scope.kept().next().is_some() {
+            let used = Columns::from_iter(values.iter().flat_map(|(_, value)| value.needs()));
+            let mut imported = Columns::from_iter(self.scope.kept().filter(|column| used.contains(column)));
+            for (column, _) in &keys {
+                imported.remove(column);
+            }
+            keys.extend(imported.into_iter().map(|column| (column, Expr::Column(column))));
+        }
         operators.push(Operator::Aggregate(Grouping {
             keys,
             aggregates,

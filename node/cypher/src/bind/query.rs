@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::scope::{Type, Variable};
-use super::{Binder, Outputs, Purpose, update};
-use crate::datum::Datum;
+use super::{Binder, Outputs, Purpose};
+use crate::datum::{Datum, Kinds};
 use crate::error::{Error, Result};
 use crate::function::Aggregation;
 use crate::plan::{Aggregate, Analysis, Column, Columns, Expr, Grouping, Operator, Source};
@@ -30,7 +30,9 @@ impl<'a> Binder<'a> {
             takes_table: false,
             needs_names: matches!(purpose, Purpose::Call | Purpose::CallByWith),
         };
-        self.step(query, position)
+        let (operators, outputs) = self.step(query, position)?;
+        let result = result_of(&outputs, purpose);
+        Ok((self.with_writes_row_by_row(operators, result), outputs))
     }
 
     fn step(&mut self, query: &'a Query, position: Position) -> Result<Bound<'a>> {
@@ -90,10 +92,11 @@ impl<'a> Binder<'a> {
         if self.batched_updates > batched_updates {
             return Err(misplaced(query, "IN TRANSACTIONS cannot be used in a UNION or WHEN"));
         }
+        let result = result_of(&returned, position.purpose);
         let outputs = outputs.get_or_insert_with(|| self.new_outputs(&returned));
         outputs.iter_mut().for_each(|(_, output)| output.known = Type::ANY);
         operators.push(self.copy_outputs(returned, outputs, query)?);
-        Ok(operators)
+        Ok(self.with_writes_row_by_row(operators, result))
     }
 
     fn union(&mut self, parts: &'a [Query], is_distinct: bool, position: Position) -> Result<Bound<'a>> {
@@ -132,7 +135,7 @@ impl<'a> Binder<'a> {
         into_one_row(table, Aggregation::Collect, vec![row])
     }
 
-    /// Each row chooses its branch before any branch runs for it, so that a branch cannot change the choice.
+    /// All rows choose their branch before any branch runs, so that a branch cannot change the choice.
     fn conditional(&mut self, cases: &'a [(tree::Expr, Query)], position: Position) -> Result<Bound<'a>> {
         self.scope.keep_all();
         let position = Position {
@@ -159,16 +162,8 @@ impl<'a> Binder<'a> {
             branches: conditions,
             otherwise: Box::new(Expr::Constant(Datum::Null)),
         };
-        let mut operators = vec![
-            Operator::Project(vec![(choice, chosen)]),
-            Operator::Expand(Source::Apply {
-                branches,
-                is_optional: false,
-            }),
-        ];
-        if self.updates > updates {
-            operators = vec![update::subquery(operators, true, true)];
-        }
+        let mut operators = vec![Operator::Project(vec![(choice, chosen)])];
+        operators.extend(self.applied(branches, false, updates, true));
         Ok((operators, outputs.unwrap_or_default()))
     }
 
@@ -194,6 +189,12 @@ impl<'a> Binder<'a> {
         operators.extend(own);
         Ok((operators, outputs))
     }
+}
+
+/// Returns the possible types of the values that a query gives to the client.
+fn result_of(outputs: &Outputs, purpose: Purpose) -> Kinds {
+    let returned = outputs.iter().filter(|_| purpose == Purpose::Statement);
+    returned.fold(Kinds::NONE, |kinds, (_, output)| kinds | output.known.kinds)
 }
 
 /// Returns whether an operator could give another result if it ran for each row separately.

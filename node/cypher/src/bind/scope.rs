@@ -6,7 +6,7 @@ use super::Binder;
 use crate::datum::Kinds;
 use crate::error::{Error, Result, quoted};
 use crate::plan::Column;
-use crate::syntax::tree::{Name, Place};
+use crate::syntax::tree::{self, Name, Place};
 
 #[derive(Clone, Copy, Debug)]
 pub struct Type {
@@ -50,6 +50,8 @@ pub struct Scope<'a> {
     kept: BTreeMap<&'a str, Variable>,
     /// Those that an aggregation has no one value of.
     pub ungrouped: BTreeSet<&'a str>,
+    /// The properties that `GROUP BY` lists. Subqueries in the items see them too.
+    pub grouping_keys: Vec<(&'a tree::Expr, Variable)>,
 }
 
 impl<'a> Scope<'a> {
@@ -61,7 +63,7 @@ impl<'a> Scope<'a> {
     }
 
     pub fn len(&self) -> usize {
-        self.variables.len() + self.kept.len() + self.ungrouped.len()
+        self.variables.len() + self.kept.len() + self.ungrouped.len() + self.grouping_keys.len()
     }
 
     pub fn get(&self, name: &str) -> Option<Variable> {
@@ -115,7 +117,7 @@ impl<'a> Binder<'a> {
         if let Some(Variable { column, known }) = variable {
             self.mentioned.push(column);
             self.mentioned_names.push(name);
-            self.column_kinds.insert(column, known.kinds);
+            self.column_facts.narrow(column, known.kinds);
         }
         Ok(variable)
     }

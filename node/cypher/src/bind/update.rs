@@ -324,7 +324,7 @@ impl<'a> Binder<'a> {
         Ok(Update::Subquery {
             operators: vec![
                 Operator::Expand(Source::Unwind(column, list)),
-                subquery(body, false, true),
+                subquery(self.with_writes_row_by_row(body, Kinds::NONE), false, true),
             ],
             returns: false,
             is_counted: true,

@@ -309,13 +309,15 @@ UNWIND [] AS name RETURN name, null AS description, null AS attributes
 
 // DBMS kotoba.transactions(ids = null :: STRING | LIST<STRING>) :: (database :: STRING, transactionId :: STRING,
 //   currentQueryId :: STRING, connectionId :: STRING, clientAddress :: STRING, username :: STRING,
-//   currentQuery :: STRING, startTime :: STRING, status :: STRING, elapsedTime :: DURATION, metaData :: MAP,
+//   currentQuery :: STRING, startTime :: STRING | ZONED DATETIME, status :: STRING, elapsedTime :: DURATION,
+//   metaData :: MAP,
 //   currentQueryStatus :: STRING, currentQueryElapsedTime :: DURATION, waitTime :: DURATION, idleTime :: DURATION,
 //   memberId :: ANY, outerTransactionId :: STRING, parameters :: MAP, planner :: STRING, runtime :: STRING,
-//   indexes :: LIST<MAP>, currentQueryStartTime :: STRING, protocol :: STRING, requestUri :: STRING,
+//   indexes :: LIST<MAP>, currentQueryStartTime :: STRING | ZONED DATETIME, protocol :: STRING, requestUri :: STRING,
 //   statusDetails :: STRING, resourceInformation :: MAP, activeLockCount :: INTEGER,
 //   currentQueryActiveLockCount :: INTEGER, cpuTime :: DURATION, currentQueryCpuTime :: DURATION,
 //   currentQueryWaitTime :: DURATION, currentQueryIdleTime :: DURATION, currentQueryAllocatedBytes :: INTEGER,
 //   allocatedDirectBytes :: INTEGER, estimatedUsedHeapMemory :: INTEGER, pageHits :: INTEGER, pageFaults :: INTEGER,
 //   currentQueryPageHits :: INTEGER, currentQueryPageFaults :: INTEGER, initializationStackTrace :: STRING)
-// Returns the open transactions of the cluster, as `SHOW TRANSACTIONS` does. The columns after `memberId` are null.
+// Returns the open transactions of the cluster, as `SHOW TRANSACTIONS` does. The two start times are strings in
+// Cypher 5. The other columns after `memberId` are null.

@@ -40,6 +40,10 @@ impl Kinds {
         Kinds(self.0 | other.0)
     }
 
+    pub const fn and(self, other: Kinds) -> Kinds {
+        Kinds(self.0 & other.0)
+    }
+
     pub fn meets(self, other: Kinds) -> bool {
         self.0 & other.0 != 0
     }

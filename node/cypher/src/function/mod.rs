@@ -26,7 +26,7 @@ pub use graph::{ELEMENT_ID_FORMS, HAS_DYNAMIC_LABELS, IS_ACYCLIC, RecordPart, en
 pub use list::Range;
 pub use math::round_half_up;
 pub use normal_form::IS_NORMALIZED;
-pub use point::field_of_point;
+pub use point::{field_of_point, normalize_points};
 pub use string::INTERPOLATE;
 pub use vector::{DISTANCE_METRICS, NORM_METRICS, VECTOR_RULE, vector_elements};
 

@@ -1,13 +1,15 @@
 //! Points on a plane and on the earth.
 
-use kotoba_graph::value::{Point, Value};
+use kotoba_graph::value::{Point, Properties, Value};
 
 use super::{Arguments, Function};
 use crate::datum::{Datum, Kinds, Map, SYSTEMS, name_of_system};
-use crate::error::{Error, ErrorKind, Result};
+use crate::error::{Error, ErrorKind, Result, quoted};
 
 /// Neo4j's, so that distances are the same.
 pub(super) const EARTH_RADIUS_METRES: f64 = 6_378_140.0;
+
+const UNKNOWN_SYSTEM: &str = "the crs or srid of a point is unknown, or does not fit its coordinates";
 
 pub const FUNCTIONS: &[Function] = &[
     Function::new("point", &[Kinds::KEYED], Kinds::POINT, point),
@@ -46,16 +48,48 @@ fn point(arguments: &Arguments) -> Result<Datum> {
             && (*is_geographic == is_longitude || (is_named && *is_geographic))
             && *has_height == z.is_some()
     });
-    let Some(&(_, srid, is_geographic, _)) = system else {
-        return Err(invalid(
-            "the crs or srid of a point is unknown, or does not fit its coordinates",
-        ));
-    };
-    if is_geographic && y.abs() > 90.0 {
-        return Err(invalid("a latitude must be from -90 to 90"));
+    let &(_, srid, ..) = system.ok_or_else(|| invalid(UNKNOWN_SYSTEM))?;
+    Ok(Value::Point(normalized(Point { srid, x, y, z }).map_err(invalid)?).into())
+}
+
+/// Applies the rules of `point()` to all points in the parameters of a statement.
+pub fn normalize_points(parameters: &mut Properties) -> Result<()> {
+    for (name, value) in parameters {
+        let refusal = |problem| invalid(&format!("parameter {} has an invalid point: {problem}", quoted(name)));
+        normalize_points_in(value).map_err(refusal)?;
     }
-    let x = if is_geographic { wrapped(x) } else { x };
-    Ok(Value::Point(Point { srid, x, y, z }).into())
+    Ok(())
+}
+
+fn normalize_points_in(value: &mut Value) -> std::result::Result<(), &'static str> {
+    match value {
+        Value::Point(point) => *point = normalized(*point)?,
+        Value::List(elements) => elements.iter_mut().try_for_each(normalize_points_in)?,
+        Value::Map(entries) => entries.values_mut().try_for_each(normalize_points_in)?,
+        _ => {}
+    }
+    Ok(())
+}
+
+/// Checks a point, and brings its longitude into range.
+fn normalized(point: Point) -> std::result::Result<Point, &'static str> {
+    let Point { srid, x, y, z } = point;
+    let has_system = SYSTEMS
+        .iter()
+        .any(|(_, own, _, has_height)| *own == srid && *has_height == z.is_some());
+    if !has_system {
+        return Err(UNKNOWN_SYSTEM);
+    }
+    if ![x, y].into_iter().chain(z).all(f64::is_finite) {
+        return Err("the coordinates of a point must be finite numbers");
+    }
+    if !is_geographic(&point) {
+        return Ok(point);
+    }
+    if y.abs() > 90.0 {
+        return Err("a latitude must be from -90 to 90; the longitude is x, and the latitude is y");
+    }
+    Ok(Point { x: wrapped(x), ..point })
 }
 
 fn invalid(message: &str) -> Error {

@@ -377,6 +377,9 @@ pub enum Update {
         /// Neo4j does not count the writes of a procedure.
         is_counted: bool,
     },
+    /// Each row passes through all these steps before the next row begins. A step finds all results of one row, and passes
+    /// them on one at a time. `Distinct`, `Skip` and `Limit` are steps of their own, and count all rows.
+    RowByRow(Vec<Vec<Operator>>),
     Batches(Box<Batches>),
 }
 

@@ -265,6 +265,7 @@ macro_rules! define_parts {
                         on_create.$iter().chain(on_match).for_each(|assignment| assignment.$parts(visit));
                     }
                     Update::Subquery { operators, .. } => visit($Part::Operators(operators)),
+                    Update::RowByRow(steps) => steps.$iter().map($Part::Operators).for_each(visit),
                     Update::Batches(batches) => {
                         visit($Part::Expr(&$($mut)? batches.rows));
                         visit($Part::Expr(&$($mut)? batches.concurrency));

@@ -32,6 +32,7 @@ use crate::changes::{Changes, Counters, Entity};
 use crate::datum::Datum;
 use crate::error::{ErrorKind, Result};
 use crate::function::{Ambient, Regex};
+use crate::mention::Mentioned;
 use crate::meter::{Charge, Meter};
 use crate::plan::Plan;
 
@@ -77,6 +78,8 @@ pub struct Context {
     pub user: Option<User>,
     pub database: Arc<str>,
     pub counters: Mutex<Counters>,
+    /// The labels and types that procedures were given, and that nothing in the graph has.
+    pub unused_names: Mutex<BTreeSet<(Mentioned, String)>>,
     pub batch: Mutex<Exchange>,
     pub fragments: Mutex<FragmentExchange>,
     pub profile: Option<Profile>,
@@ -189,6 +192,7 @@ impl Context {
             }),
             profile: None,
             counters: Mutex::default(),
+            unused_names: Mutex::default(),
             sequences: Mutex::default(),
             status: OnceLock::new(),
             requests: Mutex::default(),

@@ -254,6 +254,10 @@ async fn project<'a>(
 ) -> Result<()> {
     for (row, group) in groups.iter().enumerate() {
         let argument = |index: usize| arguments[index].get(row);
+        let [data, configuration] = match arguments.get(5) {
+            Some(options) => Projector::of_older_arguments([argument(3), argument(4), options.get(row)])?,
+            None => [argument(3).clone(), argument(4).clone()],
+        };
         let is_full = projectors.len() == MAX_PROJECTORS;
         let projector = match projectors.entry((position, *group)) {
             Entry::Vacant(_) if is_full => {
@@ -262,9 +266,9 @@ async fn project<'a>(
                 return Err(ErrorKind::ProcedureFailed.error(message));
             }
             Entry::Occupied(entry) => entry.into_mut(),
-            Entry::Vacant(entry) => entry.insert(Projector::start(context, argument(0), argument(4)).await?),
+            Entry::Vacant(entry) => entry.insert(Projector::start(context, argument(0), &configuration).await?),
         };
-        projector.add(argument(1), argument(2), argument(3)).await?;
+        projector.add(argument(1), argument(2), &data).await?;
     }
     Ok(())
 }

@@ -31,6 +31,7 @@ mod profile;
 mod read_ahead;
 mod reads;
 mod request;
+mod row_by_row;
 mod search;
 mod sort;
 mod sweep;
@@ -73,6 +74,7 @@ use crate::description::Description;
 use crate::error::{ErrorKind, Result, quoted};
 use crate::fragment::PartialResult;
 use crate::language::Language;
+use crate::mention::Mentioned;
 use crate::meter::{MemoryPool, Meter};
 use crate::plan::{Column, Plan};
 use crate::syntax::tree::Mode;
@@ -297,6 +299,11 @@ impl Run {
     pub fn description(&self) -> Option<Description> {
         let mut work = |operator| self.context.profile.as_ref().map(|profile| profile.work(operator));
         (self.plan.mode != Mode::Run).then(|| self.plan.describe(&mut work))
+    }
+
+    /// Returns the labels and types that procedures were given, and that nothing in the graph has.
+    pub fn unused_names(&self) -> Vec<(Mentioned, String)> {
+        lock(&self.context.unused_names).iter().cloned().collect()
     }
 
     /// Those of the whole transaction, once the statement is done.

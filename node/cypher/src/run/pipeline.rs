@@ -387,7 +387,7 @@ fn growth_before(operator: &Operator) -> Option<usize> {
 }
 
 /// Takes up to so many rows off those that are left; gives how many.
-async fn counted_off(context: &Context, count: &Expr, left: &mut Option<usize>, rows: usize) -> Result<usize> {
+pub async fn counted_off(context: &Context, count: &Expr, left: &mut Option<usize>, rows: usize) -> Result<usize> {
     let before = match *left {
         Some(left) => left,
         None => row_count(context, count).await?,

@@ -1,4 +1,4 @@
-//! Fills the caches for a MERGE, and for a subquery that writes.
+//! Fills the caches for a MERGE, for a subquery that writes, and for clauses that run row by row.
 //!
 //! These run for one row after the other, so each of their remote reads would take a round trip. Their simple reads are
 //! therefore made first for all rows together. Nothing is written here, and the rows that are found are dropped.
@@ -23,6 +23,13 @@ use crate::plan::{Column, Expr, Hop, Live, Operator, Source, Update};
 pub async fn subquery(context: &Context, operators: &[Operator], rows: &[Row]) {
     if is_worthwhile(context, rows).await {
         quietly(context, follow(context, operators, Batch::of_rows(rows.to_vec()))).await;
+    }
+}
+
+pub async fn steps(context: &Context, steps: &[Vec<Operator>], rows: &[Row]) {
+    if is_worthwhile(context, rows).await {
+        let batch = Batch::of_rows(rows.to_vec());
+        quietly(context, Box::pin(follow_steps(context, steps, batch))).await;
     }
 }
 
@@ -83,6 +90,19 @@ fn follow<'a>(context: &'a Context, operators: &'a [Operator], mut batch: Batch)
     })
 }
 
+async fn follow_steps(context: &Context, steps: &[Vec<Operator>], mut batch: Batch) -> Result<Batch> {
+    for step in steps {
+        // These steps only drop rows.
+        if !matches!(
+            step[..],
+            [Operator::Distinct(_) | Operator::Skip(_) | Operator::Limit(_)]
+        ) {
+            batch = follow(context, step, batch).await?;
+        }
+    }
+    Ok(batch)
+}
+
 async fn expand(context: &Context, source: &Source, batch: Batch) -> Result<Batch> {
     match source {
         Source::Apply { branches, .. } if branches.len() == 1 => follow(context, &branches[0], batch).await,
@@ -105,6 +125,7 @@ async fn before_update(context: &Context, update: &Update, used: &[Column], batc
         Update::Create(_) | Update::Set(_) | Update::Batches(_) => {}
         Update::Delete { targets, .. } => before_delete(context, targets, &batch).await?,
         Update::Subquery { operators, .. } => drop(follow(context, operators, batch.clone()).await?),
+        Update::RowByRow(steps) => return follow_steps(context, steps, batch).await,
         Update::Merge { search, .. } => return first_matches(context, search, batch).await,
     }
     Ok(batch)

@@ -34,6 +34,9 @@ pub fn apply<'a>(
     if let Update::Batches(batches) = update {
         return Box::pin(super::batches::run(context, batches, rows));
     }
+    if let Update::RowByRow(steps) = update {
+        return Box::pin(super::row_by_row::run(context, steps, rows));
+    }
     Box::pin(async move {
         let (mut input, mut output, mut charge) = (rows.into_iter(), Vec::new(), context.meter.open());
         loop {
@@ -56,7 +59,7 @@ pub fn apply<'a>(
                 uncounted_from = (!is_counted).then(|| *lock(&context.counters));
             }
             match update {
-                Update::Batches(_) => unreachable!("they take all rows at once, above"),
+                Update::Batches(_) | Update::RowByRow(_) => unreachable!("they take all rows at once, above"),
                 Update::Create(creations) => {
                     for row in &mut batch {
                         create(context, creations, row, false).await?;
@@ -132,7 +135,7 @@ fn only_clause(subquery: &Update) -> Option<(&Update, &[Column])> {
     let is_the_same = match update {
         Update::Create(_) | Update::Set(_) => true,
         Update::Delete { targets, .. } => targets.iter().all(|target| matches!(target, Expr::Column(_))),
-        Update::Merge { .. } | Update::Subquery { .. } | Update::Batches(_) => false,
+        Update::Merge { .. } | Update::Subquery { .. } | Update::RowByRow(_) | Update::Batches(_) => false,
     };
     is_the_same.then_some((update, prefetch))
 }

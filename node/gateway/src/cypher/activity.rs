@@ -45,6 +45,8 @@ pub struct State {
     /// The last statement. It stays while the transaction is idle, because it tells who holds a lock.
     pub statement: String,
     pub statements: u64,
+    /// The time at which the last statement was sent.
+    pub statement_began: Instant,
     pub is_idle: bool,
     /// The time at which the transaction last became idle or busy.
     pub since: Instant,
@@ -105,6 +107,7 @@ impl Activity {
                 metadata: Properties::new(),
                 statement: String::new(),
                 statements: 0,
+                statement_began: began,
                 is_idle: true,
                 since: began,
                 busy: Duration::ZERO,
@@ -138,6 +141,7 @@ impl Activity {
         let shown = &text[..end.unwrap_or(0)];
         let statement = mem::replace(&mut state.statement, shown.to_owned());
         state.statements += 1;
+        state.statement_began = Instant::now();
         state.busy = Duration::ZERO;
         state.since = Instant::now();
         drop(state);

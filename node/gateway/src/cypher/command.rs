@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use kotoba_cypher::{Cell, Command, Counters, ErrorKind};
+use kotoba_cypher::{Command, Counters, ErrorKind};
 use kotoba_graph::limits::shortened;
-use kotoba_graph::schema::{Definition, Kind, Refusal, Rule, Schema, State};
-use kotoba_graph::value::{Properties, Value};
+use kotoba_graph::schema::{Definition, Refusal, Rule, Schema, State};
+use kotoba_graph::value::Properties;
 use kotoba_state::meta::{
     Actions, LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SEARCH_OPTIONS, LEVEL_OF_SUBSTRINGS,
 };
@@ -53,8 +53,12 @@ impl Gateway {
                 let version = self.schemas.get()?.newest.version;
                 self.await_effect(|schema| schema.fenced >= version).await?;
             }
-            Command::CreateLookupIndex { if_not_exists: true } => {}
-            Command::CreateLookupIndex { if_not_exists: false } => {
+            Command::CreateLookupIndex {
+                if_not_exists: true, ..
+            } => {}
+            Command::CreateLookupIndex {
+                if_not_exists: false, ..
+            } => {
                 let message = "labels and types can always be looked up: add IF NOT EXISTS to ignore this";
                 return Err(Failure::new(code::INDEX_EXISTS, message));
             }
@@ -282,37 +286,6 @@ pub(super) fn actions_of(command: &Command) -> Actions {
         Command::Drop { .. } => Actions::DROP_INDEX,
         Command::Await { .. } | Command::Administration(_) => Actions::NONE,
     }
-}
-
-/// Applies the value behind `OPTIONS` to a command that creates a vector or full-text index.
-pub(super) fn configure(mut command: Command, options: Option<Cell>) -> Result<Command, Failure> {
-    let invalid = |message: &str| Failure::new(code::INVALID_ARGUMENTS, message);
-    let Command::Create {
-        definition: Definition {
-            kind: Kind::Search(search),
-            ..
-        },
-        ..
-    } = &mut command
-    else {
-        return Ok(command);
-    };
-    let Some(Value::Map(options)) = options.and_then(Cell::into_value) else {
-        return Err(invalid("OPTIONS must be a map"));
-    };
-    for (name, value) in options {
-        match (name.to_lowercase().as_str(), value) {
-            ("indexconfig", Value::Map(config)) => {
-                for (name, value) in config {
-                    search.configure(&name, &value).map_err(|problem| invalid(&problem))?;
-                }
-            }
-            // It chooses among Neo4j's implementations.
-            ("indexprovider", _) => {}
-            _ => return Err(invalid("OPTIONS must have the form {indexConfig: {...}}")),
-        }
-    }
-    Ok(command)
 }
 
 /// A rule that has failed is enforced up to its fence.

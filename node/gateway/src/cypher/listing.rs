@@ -138,10 +138,8 @@ fn describe(activity: &Activity) -> Properties {
         ("clientAddress", Value::String(activity.address.to_string())),
         ("username", activity.user.as_str().into()),
         ("currentQuery", state.statement.as_str().into()),
-        (
-            "startTime",
-            Value::String(format!("{:.3}", jiff::Timestamp::now() - age)),
-        ),
+        ("startTime", time_before(age)),
+        ("currentQueryStartTime", time_before(state.statement_began.elapsed())),
         ("status", status.into()),
         ("elapsedTime", duration(age)),
         ("metaData", Value::Map(state.metadata.clone())),
@@ -163,6 +161,10 @@ fn describe(activity: &Activity) -> Properties {
         (LOCK_OWNER, text_or_null(state.lock_owner)),
         (BLOCKER, text_or_null(state.blocker.map(|(owner, _)| owner))),
     ])
+}
+
+fn time_before(age: Duration) -> Value {
+    Value::String(format!("{:.3}", jiff::Timestamp::now() - age))
 }
 
 /// Names the transaction that each one waits for, if the asker may see it.

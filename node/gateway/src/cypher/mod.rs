@@ -8,6 +8,7 @@ mod command;
 mod contention;
 mod execution;
 mod import;
+mod index_options;
 mod listing;
 mod memory;
 mod notifications;

@@ -200,48 +200,60 @@ impl Gateway {
 }
 
 fn notification(mention: &Mention) -> Notification {
-    let name = shortened(&mention.name);
-    let (code, gql_status, title, description) = match mention.what {
-        Mentioned::Label => (
-            "Neo.ClientNotification.Statement.UnknownLabelWarning",
-            "01N50",
-            "The label is not in the graph.",
-            format!("No node has the label `{name}`. Check its spelling."),
-        ),
-        Mentioned::RelationshipType => (
-            "Neo.ClientNotification.Statement.UnknownRelationshipTypeWarning",
-            "01N51",
-            "The relationship type is not in the graph.",
-            format!("No relationship has the type `{name}`. Check its spelling."),
-        ),
-        Mentioned::PropertyKey => (
-            "Neo.ClientNotification.Statement.UnknownPropertyKeyWarning",
-            "01N52",
-            "The property key was not found in the graph.",
-            format!("No node or relationship in a sample of the graph has the property `{name}`. Check its spelling."),
-        ),
-        Mentioned::CartesianProduct => (
-            "Neo.ClientNotification.Statement.CartesianProduct",
-            "03N90",
-            "The statement builds a cartesian product.",
-            format!(
-                "Some patterns of this MATCH are not connected, so each of their matches is combined with each match of \
-                 the others. That is slow unless they have few matches. The variables are: {name}."
-            ),
-        ),
-    };
-    let (severity, category) = match mention.what {
-        Mentioned::CartesianProduct => ("INFORMATION", "PERFORMANCE"),
-        Mentioned::Label | Mentioned::RelationshipType | Mentioned::PropertyKey => ("WARNING", "UNRECOGNIZED"),
-    };
     Notification {
-        code,
-        gql_status,
-        title,
-        description,
-        severity,
-        category,
         position: Some(mention.position),
+        ..Notification::about(mention.what, &mention.name)
+    }
+}
+
+impl Notification {
+    /// Returns the warning about a name that the graph does not have, or about the variables of a cartesian product.
+    pub(super) fn about(what: Mentioned, name: &str) -> Self {
+        let name = shortened(name);
+        let (code, gql_status, title, description) = match what {
+            Mentioned::Label => (
+                "Neo.ClientNotification.Statement.UnknownLabelWarning",
+                "01N50",
+                "The label is not in the graph.",
+                format!("No node has the label `{name}`. Check its spelling."),
+            ),
+            Mentioned::RelationshipType => (
+                "Neo.ClientNotification.Statement.UnknownRelationshipTypeWarning",
+                "01N51",
+                "The relationship type is not in the graph.",
+                format!("No relationship has the type `{name}`. Check its spelling."),
+            ),
+            Mentioned::PropertyKey => (
+                "Neo.ClientNotification.Statement.UnknownPropertyKeyWarning",
+                "01N52",
+                "The property key was not found in the graph.",
+                format!(
+                    "No node or relationship in a sample of the graph has the property `{name}`. Check its spelling."
+                ),
+            ),
+            Mentioned::CartesianProduct => (
+                "Neo.ClientNotification.Statement.CartesianProduct",
+                "03N90",
+                "The statement builds a cartesian product.",
+                format!(
+                    "Some patterns of this MATCH are not connected, so each of their matches is combined with each match of \
+                 the others. That is slow unless they have few matches. The variables are: {name}."
+                ),
+            ),
+        };
+        let (severity, category) = match what {
+            Mentioned::CartesianProduct => ("INFORMATION", "PERFORMANCE"),
+            Mentioned::Label | Mentioned::RelationshipType | Mentioned::PropertyKey => ("WARNING", "UNRECOGNIZED"),
+        };
+        Notification {
+            code,
+            gql_status,
+            title,
+            description,
+            severity,
+            category,
+            position: None,
+        }
     }
 }
 

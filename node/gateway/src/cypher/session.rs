@@ -180,6 +180,7 @@ impl Session {
                 .try_take(self.client, 1)
                 .ok_or_else(full)?,
         );
+        self.statements = 0;
         self.attempt = Some(self.open(options, rights).explicit());
         Ok(())
     }
@@ -188,7 +189,7 @@ impl Session {
     /// those of a statement that is its own transaction.
     pub fn run(
         &mut self,
-        statement: Statement,
+        mut statement: Statement,
         options: Options,
         rights: Arc<dyn Rights>,
     ) -> BoxFuture<'_, Result<(u64, Vec<String>), Failure>> {
@@ -219,6 +220,7 @@ impl Session {
             }
             plan.check_database(&self.gateway.name)?;
             plan.check(&statement.parameters)?;
+            kotoba_cypher::normalize_points(&mut statement.parameters)?;
             let in_force = self.attempt.as_ref().filter(|_| self.is_in_transaction());
             check_place(
                 &plan,
@@ -434,7 +436,7 @@ impl Session {
         let (attempt, progress) = activity.unless_terminated(advancing).await?;
         let (wants_notifications, has_written) = (attempt.options().wants_notifications, attempt.has_written());
         self.attempt = Some(attempt);
-        let (counters, description) = match progress {
+        let (counters, description, warnings) = match progress {
             Progress::Rows(rows) if keeps_rows => return self.hold(rows),
             Progress::Rows(_) => return Ok(()),
             Progress::Again => {
@@ -443,7 +445,9 @@ impl Session {
                 return Ok(());
             }
             Progress::Batch => return self.confirm_rights().await,
-            Progress::Done(counters, description) => (counters, description.map(|description| *description)),
+            Progress::Done(counters, description, warnings) => {
+                (counters, description.map(|description| *description), warnings)
+            }
         };
         let bookmark = match !self.is_in_transaction() && self.options.is_read_only {
             true => Some(self.commit_attempt().await.map_err(|lost| lost.failure)?),
@@ -451,7 +455,7 @@ impl Session {
         };
         let plan = self.last()?.statement.plan.clone();
         let language = plan.language.unwrap_or(self.gateway.query_limits.default_language);
-        let notifications = if wants_notifications && !plan.mentions.is_empty() {
+        let mut notifications = if wants_notifications && !plan.mentions.is_empty() {
             self.gateway.notifications(self.client, &plan, has_written).await
         } else {
             Vec::from_iter(
@@ -460,6 +464,7 @@ impl Session {
                     .and_then(|command| Notification::of_command(command, counters)),
             )
         };
+        notifications.extend(warnings);
         let held = self.last()?;
         held.summary = Some(Summary {
             language,

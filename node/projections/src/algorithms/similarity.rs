@@ -211,18 +211,18 @@ pub fn nearest_neighbours(mut run: Run) -> Outcome {
     let features = Vec::from_iter(values.iter().map(Values::feature));
     let ends = Ends::read(&mut run)?;
     let seed = run.read_seed()?;
-    if is_filtered(&run) {
-        // Every source gets its nearest targets, whatever this says.
-        run.options.flag("seedTargetNodes", false)?;
-    }
+    let seeds_targets = is_filtered(&run) && run.options.flag("seedTargetNodes", false)?;
     let options = &mut run.options;
     if options.float("perturbationRate", 0.0, 0.0..=1.0)? > 0.0 {
         return refuse("A `perturbationRate` above 0 is not supported: raise `randomJoins` instead");
     }
+    let cutoff = options.float("similarityCutoff", 0.0, 0.0..=1.0)?;
+    // With `seedTargetNodes`, every source gets `topK` of the chosen targets, however distant they are.
+    let ignores_cutoff = seeds_targets && ends.filters().targets.is_some();
     let algorithm = NearestNeighbours {
         features: &features,
         k: options.count("topK", DEFAULT_K, POSITIVE)?,
-        cutoff: options.float("similarityCutoff", 0.0, 0.0..=1.0)?,
+        cutoff: if ignores_cutoff { 0.0 } else { cutoff },
         max_iterations: options.count("maxIterations", 100, POSITIVE)?,
         delta_threshold: options.float("deltaThreshold", 0.001, 0.0..=1.0)?,
         random_joins: options.count("randomJoins", 10, 0..=1 << 16)?,

@@ -106,22 +106,6 @@ impl Definition {
             .all(|of_type| of_type.orientation == Orientation::Undirected)
     }
 
-    /// Refuses labels and types that nothing in the database has.
-    fn check(&self, counts: &Counts) -> Result<()> {
-        let label = self
-            .labels
-            .iter()
-            .find(|own| own.label != ANY && !counts.labels.contains_key(&own.label));
-        let of_type = self
-            .types
-            .iter()
-            .find(|own| own.type_name != ANY && !counts.types.contains_key(&own.type_name));
-        let error = label
-            .map(LabelDefinition::not_found)
-            .or(of_type.map(TypeDefinition::not_found));
-        error.map_or(Ok(()), Err)
-    }
-
     /// The options may give the numbers of nodes and relationships. Otherwise, those of the database are used.
     pub fn estimate(&self, context: &Context, options: &mut Options) -> Result<Estimate> {
         let given_nodes = options.optional_count("nodeCount", 0..=MAX_NODES)?;
@@ -131,17 +115,21 @@ impl Definition {
         let mut counts = Counts::default();
         if !is_given {
             counts = context.host.counts()?;
-            self.check(&counts)?;
         }
-        let with_label = |label: &LabelDefinition| counts.labels.get(&label.label).copied().unwrap_or(counts.nodes);
+        let with_label = |label: &LabelDefinition| match label.label.as_str() {
+            ANY => counts.nodes,
+            name => counts.labels.get(name).copied().unwrap_or(0),
+        };
         let nodes = given_nodes.unwrap_or(self.labels.iter().map(with_label).sum::<usize>().min(counts.nodes));
         let properties = self.labels.iter().flat_map(|label| &label.properties);
         let properties = BTreeSet::from_iter(properties.map(|property| &property.name));
         let mut relationships = 0;
         let mut bytes = 0;
         for of_type in &self.types {
-            let in_database = counts.types.get(&of_type.type_name).copied();
-            let in_database = in_database.unwrap_or_else(|| counts.types.values().sum());
+            let in_database = match of_type.type_name.as_str() {
+                ANY => counts.types.values().sum(),
+                name => counts.types.get(name).copied().unwrap_or(0),
+            };
             let listed = given_relationships.map_or(in_database, |count| count.div_ceil(self.types.len()));
             let stored = listed
                 * if of_type.orientation == Orientation::Undirected {
@@ -162,13 +150,6 @@ impl Definition {
 }
 
 impl LabelDefinition {
-    pub fn not_found(&self) -> Error {
-        Error::refused(format!(
-            "Invalid node projection, one or more labels not found: '{}'",
-            self.label
-        ))
-    }
-
     fn read(name: String, mut options: Options, of_all: &Value) -> Result<Self> {
         let label = checked_name("label", &options.take_or("label", &name))?;
         let own = options.take_unseen("properties").unwrap_or(Value::Null);
@@ -192,13 +173,6 @@ impl LabelDefinition {
 }
 
 impl TypeDefinition {
-    pub fn not_found(&self) -> Error {
-        let name = &self.type_name;
-        Error::refused(format!(
-            "Invalid relationship projection, one or more relationship types not found: '{name}'"
-        ))
-    }
-
     fn read(name: String, mut options: Options, of_all: &Value) -> Result<Self> {
         let type_name = checked_name("type", &options.take_or("type", &name))?;
         let orientation = options.word("orientation", &ORIENTATIONS)?;

@@ -12,7 +12,7 @@ pub use self::definition::{Definition, ORIENTATIONS};
 pub use self::filter::{from_projection, passing_nodes};
 pub use self::rows::{estimate_from_statements, from_aggregation, from_statements};
 use crate::context::Context;
-use crate::fields::Fields;
+use crate::fields::{Fields, list};
 use crate::projection::Projection;
 use crate::{Error, Page, Result};
 
@@ -21,8 +21,11 @@ pub fn from_store(context: &Context) -> Result<Page> {
     let name = new_name(context)?;
     let definition = Definition::read(context.argument(1), context.argument(2), &mut options)?;
     options.finish()?;
-    let projection = scan::project(context, &definition)?;
+    let (projection, unused) = scan::project(context, &definition)?;
     let result = add(context, &name, projection, options.shown)?;
+    let result = result
+        .with(crate::UNUSED_LABELS, list(unused.labels))
+        .with(crate::UNUSED_TYPES, list(unused.types));
     Ok(definition.shown_in(result).into_page())
 }
 

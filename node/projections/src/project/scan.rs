@@ -26,16 +26,27 @@ const NODES_OF_A_SEEK: usize = 8;
 /// The share of the progress that the nodes stand for.
 const SHARE_OF_NODES: f64 = 0.2;
 
-pub fn project(context: &Context, definition: &Definition) -> Result<Projection> {
-    let mut builder = Builder::new(context.host);
-    for label in &definition.labels {
-        add_nodes(context, label, &mut builder)?;
-    }
-    add_relationships(context, definition, &mut builder)?;
-    builder.finish(&context.job())
+/// The labels and types of a definition that nothing in the database has.
+#[derive(Default)]
+pub struct Unused {
+    pub labels: Vec<String>,
+    pub types: Vec<String>,
 }
 
-fn add_nodes(context: &Context, definition: &LabelDefinition, builder: &mut Builder) -> Result<()> {
+pub fn project(context: &Context, definition: &Definition) -> Result<(Projection, Unused)> {
+    let mut builder = Builder::new(context.host);
+    let mut unused = Unused::default();
+    for label in &definition.labels {
+        if !add_nodes(context, label, &mut builder)? && label.label != ANY {
+            unused.labels.push(label.label.clone());
+        }
+    }
+    unused.types = add_relationships(context, definition, &mut builder)?;
+    Ok((builder.finish(&context.job())?, unused))
+}
+
+/// Returns whether the label has nodes.
+fn add_nodes(context: &Context, definition: &LabelDefinition, builder: &mut Builder) -> Result<bool> {
     let properties = &definition.properties;
     builder.declare_label(&definition.name, properties.iter().map(|property| &property.name))?;
     let mut unseen = BTreeSet::new();
@@ -88,13 +99,10 @@ fn add_nodes(context: &Context, definition: &LabelDefinition, builder: &mut Buil
         let gets = nodes.into_iter().map(|node| Read::Get { key: key::node(node) });
         read_all(context, gets, &mut add)?;
     }
-    if !has_nodes && definition.label != ANY {
-        return Err(definition.not_found());
-    }
     if has_nodes && !unseen.is_empty() {
         return Err(not_found("Node", unseen));
     }
-    Ok(())
+    Ok(has_nodes)
 }
 
 fn cell_of(value: &ValueRef) -> Result<Cell> {
@@ -112,7 +120,8 @@ struct Reading<'a> {
     is_seen: bool,
 }
 
-fn add_relationships(context: &Context, definition: &Definition, builder: &mut Builder) -> Result<()> {
+/// Returns the types that have no relationships.
+fn add_relationships(context: &Context, definition: &Definition, builder: &mut Builder) -> Result<Vec<String>> {
     let mut readings = Vec::new();
     let mut unseen = BTreeSet::new();
     for definition in &definition.types {
@@ -206,15 +215,22 @@ fn add_relationships(context: &Context, definition: &Definition, builder: &mut B
     } else {
         Counts::default()
     };
-    if let Some(reading) = unseen_types.find(|reading| !counts.types.contains_key(&reading.definition.type_name)) {
-        return Err(reading.definition.not_found());
-    }
-    if !unseen.is_empty() && readings.iter().any(|reading| reading.draft.count() > 0) {
+    let mut unused = Vec::from_iter(unseen_types.map(|reading| reading.definition.type_name.clone()));
+    unused.retain(|name| !counts.types.contains_key(name));
+    // A type without relationships says nothing about the spelling of its properties.
+    let projected = readings.iter().filter(|reading| reading.draft.count() > 0);
+    let expected = BTreeSet::from_iter(
+        projected
+            .flat_map(|reading| &reading.definition.properties)
+            .map(|(key, _)| key),
+    );
+    unseen.retain(|key| expected.contains(key));
+    if !unseen.is_empty() {
         return Err(not_found("Relationship", unseen));
     }
     let named = |reading: Reading| (reading.definition.name.clone(), reading.draft);
     builder.types.extend(readings.into_iter().map(named));
-    Ok(())
+    Ok(unused)
 }
 
 fn weight_of(key: &str, value: Option<&ValueRef>) -> Result<Option<f64>> {

@@ -62,3 +62,24 @@ fn a_driver_chooses_notifications_by_severity_and_category() {
         }
     });
 }
+
+#[test]
+fn a_projection_of_a_label_or_type_that_nothing_has_is_empty_and_reported() {
+    run(async {
+        let cluster = Cluster::of(3).await;
+        let bolt = &mut Bolt::connect(cluster.bolt(2));
+        bolt.query("CREATE (:Person)-[:KNOWS]->(:Person)");
+        let mut projected =
+            |arguments: &str| notifications(bolt, &format!("CALL gds.graph.project({arguments})"), map([]));
+        assert_eq!(projected("'full', 'Person', 'KNOWS'"), "");
+        assert_eq!(
+            projected("'nodes', 'Person', 'LIKES'"),
+            "UnknownRelationshipTypeWarning"
+        );
+        assert_eq!(projected("'empty', 'Preson', '*'"), "UnknownLabelWarning");
+        assert_eq!(
+            bolt.query("CALL gds.graph.list() YIELD graphName AS g, nodeCount, relationshipCount RETURN * ORDER BY g"),
+            "'empty', 0, 0; 'full', 2, 1; 'nodes', 2, 0"
+        );
+    });
+}

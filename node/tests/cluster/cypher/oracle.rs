@@ -6,6 +6,7 @@ use std::path::Path;
 use std::process::Command;
 
 use kotoba_conformance::naive::{Graph, INDEXES, random_pair, random_pair_of_cypher_25};
+use kotoba_harness::bolt::Bolt;
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::settings::Pace;
 use rand::SeedableRng;
@@ -13,6 +14,7 @@ use rand::rngs::StdRng;
 use tokio::runtime::Runtime;
 
 use super::drivers::SKIPPED;
+use super::scripts;
 use crate::neo4j::Neo4j;
 
 const RANDOM_GRAPHS: u64 = 40;
@@ -53,8 +55,12 @@ fn random_statements_give_the_answers_of_neo4j_2026() {
     let cases = directory.path().join("random.cypher");
     fs::write(&cases, random_cases(random_pair_of_cypher_25)).unwrap();
     oracle("record", neo4j.bolt, Some(&cases));
+    let batches = directory.path().join("batches.cypher");
+    oracle("record-batches", neo4j.bolt, Some(&batches));
+    check_exported_script(neo4j.bolt);
     drop(neo4j);
     check_on_a_new_cluster(Some(&cases));
+    check_on_a_new_cluster(Some(&batches));
 }
 
 #[test]
@@ -72,6 +78,19 @@ fn random_statements_give_the_answers_of_neo4j_5() {
     drop(neo4j);
     check_on_a_new_cluster(Some(&cases));
     check_on_a_new_cluster(Some(&batches));
+}
+
+/// Checks that an empty Neo4j reads the names of an exported script as they were stored.
+fn check_exported_script(neo4j: SocketAddr) {
+    let runtime = Runtime::new().unwrap();
+    let cluster = runtime.block_on(Cluster::of(1));
+    let source = &mut Bolt::connect(cluster.bolt(1));
+    scripts::create_awkward_graph(source);
+    let target = &mut Bolt::connect(neo4j);
+    for statement in scripts::script(source, "format: 'plain',").split_terminator(";\n") {
+        assert_eq!(target.query(statement), "", "{statement}");
+    }
+    assert_eq!(scripts::facts(target), scripts::facts(source));
 }
 
 fn check_on_a_new_cluster(cases: Option<&Path>) {

@@ -5,8 +5,10 @@
 use std::path::Path;
 
 use kotoba_graph::value::zone::offset_in_zone;
+use kotoba_harness::bolt::Bolt;
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::command::{ended, kotoba, stderr};
+use kotoba_harness::graph::create_node;
 use kotoba_harness::request::send;
 use kotoba_harness::wait::run;
 use kotoba_proto::KotobaCluster;
@@ -87,13 +89,7 @@ fn random_values(random: &mut StdRng) -> [Kind; 10] {
 
 async fn scalars(client: &KotobaCluster) -> Vec<Value> {
     let mut values = column(client, &format!("UNWIND {AWKWARD} AS v RETURN v"), Properties::new()).await;
-    let infinite = Point {
-        srid: 7203,
-        x: f64::INFINITY,
-        y: f64::NAN,
-        z: None,
-    };
-    values.extend([Kind::Point(infinite).into(), Kind::Bytes(Vec::new().into()).into()]);
+    values.push(Kind::Bytes(Vec::new().into()).into());
     let mut random = StdRng::seed_from_u64(1);
     values.extend(
         (0..RANDOM_VALUES_PER_TYPE)
@@ -211,11 +207,13 @@ fn typed_json_reads_every_value_that_it_writes() {
         assert_eq!(answer.status, 202, "{}", answer.body);
         assert_stored(&client, "Copy", &values).await;
 
-        let request = json!({"statement": "RETURN datetime('2020-01-01T12:00Z'), localtime('12:00:00.100')"});
+        let statement = "RETURN datetime('2020-01-01T12:00Z'), localtime('12:00:00.100'), \
+            datetime('2020-07-15T12:00[Europe/Berlin]')";
+        let request = json!({"statement": statement});
         let answer = send(http, QUERY, "content-type: application/json\r\n", &request.to_string());
         assert_eq!(
             answer.body["data"]["values"],
-            json!([["2020-01-01T12:00:00Z", "12:00:00.1"]])
+            json!([["2020-01-01T12:00:00Z", "12:00:00.1", "2020-07-15T12:00:00+02:00"]])
         );
     });
 }
@@ -284,16 +282,15 @@ fn a_load_reads_every_value_that_an_export_writes() {
         let source = Cluster::of(1).await;
         let folder = tempfile::tempdir().unwrap();
         let mut values = scalars_and_lists(&source.client()).await;
-        values.push(
-            Kind::Point(Point {
-                srid: 1,
-                x: 1.0,
-                y: 2.0,
-                z: None,
-            })
-            .into(),
-        );
         store(&source.client(), &values).await;
+        // Cypher refuses these points, but the typed API stores them, and so did earlier releases.
+        for (srid, x, y) in [(1, 1.0, 2.0), (7203, f64::INFINITY, f64::NAN)] {
+            let point = Value::from(Kind::Point(Point { srid, x, y, z: None }));
+            let properties = [("i", Value::from(values.len() as i64)), ("v", point.clone())];
+            let creation = create_node("Original", properties);
+            source.client().execute_operation(creation).await.unwrap();
+            values.push(point);
+        }
         let (_, said) = command(&source, folder.path(), &["export", "out"]).await;
         assert!(!said.contains("become strings"), "{said}");
         let target = Cluster::of(1).await;
@@ -337,5 +334,57 @@ fn floats_in_plain_json_are_exact() {
         std::fs::write(folder.path().join("floats.csv"), file).unwrap();
         command(&cluster, folder.path(), &["load", "--nodes", "floats.csv=FromFile"]).await;
         assert_stored(&client, "FromFile", &values).await;
+    });
+}
+
+#[test]
+fn a_script_creates_every_value_that_cypher_can_write() {
+    run(async {
+        let source = Cluster::of(1).await;
+        let mut values = scalars_and_lists(&source.client()).await;
+        // Cypher has no literal for bytes.
+        values.retain(|value| !format!("{value:?}").contains("Bytes"));
+        store(&source.client(), &values).await;
+        let folder = tempfile::tempdir().unwrap();
+        let script = super::scripts::script(&mut Bolt::connect(source.bolt(1)), "");
+        std::fs::write(folder.path().join("script.cypher"), script).unwrap();
+        let target = Cluster::of(1).await;
+        command(&target, folder.path(), &["query", "--file", "script.cypher"]).await;
+        assert_stored(&target.client(), "Original", &values).await;
+    });
+}
+
+#[test]
+fn a_point_in_a_parameter_follows_the_rules_of_the_function() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let http = cluster.host(1).addresses.http;
+        let stored = |text: &str| {
+            let list = json!({"$type": "List", "_value": [{"$type": "Point", "_value": text}]});
+            let request = json!({"statement": "CREATE (n {v: $v}) RETURN n.v[0]", "parameters": {"v": list}});
+            send(http, QUERY, TYPED, &request.to_string()).body.to_string()
+        };
+        for (text, expected) in [
+            ("SRID=4326;POINT (200 1)", "SRID=4326;POINT (-160.0 1.0)"),
+            ("SRID=4326;POINT (37.8 -122.4)", "a latitude must be from -90 to 90"),
+            ("SRID=4326;POINT Z (1 2 3)", "does not fit its coordinates"),
+            ("SRID=1;POINT (1 2)", "is unknown"),
+            ("SRID=7203;POINT (NaN 2)", "must be finite"),
+        ] {
+            let answer = stored(text);
+            assert!(answer.contains(expected), "{text}: {answer}");
+        }
+
+        let bolt = &mut Bolt::connect(cluster.bolt(1));
+        let swapped = kotoba_graph::value::Point {
+            srid: 4326,
+            x: 37.8,
+            y: -122.4,
+            z: None,
+        };
+        let parameters = [("v".to_owned(), kotoba_graph::value::Value::Point(swapped))].into();
+        let refusal = bolt.table("CREATE ({v: $v})", &parameters).unwrap_err();
+        assert!(refusal.message.contains("invalid point"), "{}", refusal.message);
+        assert_eq!(bolt.query("MATCH (n) RETURN count(n)"), "1");
     });
 }

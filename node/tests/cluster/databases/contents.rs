@@ -83,6 +83,8 @@ fn every_protocol_chooses_a_database_and_an_id_of_another_one_finds_nothing() {
         ] {
             assert!(bolt.table(other, &[].into()).is_err(), "{other}");
         }
+        // A statement before a transaction is not the first statement of that transaction.
+        assert_eq!(bolt.query("RETURN 1"), "1");
         bolt.begin();
         assert_eq!(bolt.query(&format!("USE shop {by_id}")), "['Sold']");
         assert_eq!(bolt.query("CREATE (:Bought)"), "");

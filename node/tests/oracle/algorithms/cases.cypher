@@ -24,8 +24,6 @@ RETURN gds.util.nodeProperty('mixed', $n1, 'mass') AS a, gds.util.nodeProperty('
 CALL gds.graph.project.estimate('Early', {LINK: {orientation: 'UNDIRECTED'}}) YIELD nodeCount
 CALL gds.graph.project.estimate('*', '*', {nodeCount: 100, relationshipCount: 1000}) YIELD nodeCount, relationshipCount
 CALL gds.graph.project('all', '*', '*') // fails: A graph with name 'all' already exists.
-CALL gds.graph.project('new', 'Nothing', '*') // fails: Invalid node projection, one or more labels not found: 'Nothing'
-CALL gds.graph.project('new', '*', 'NOTHING') // fails: one or more relationship types not found: 'NOTHING'
 CALL gds.graph.project('new', '*', '*', {nodeProperties: 'nothing'}) // fails: Node properties not found: 'nothing'
 CALL gds.graph.project('new', '*', '*', {relationshipProperties: 'nothing'}) // fails: Relationship properties not found: 'nothing'
 CALL gds.graph.project('new', 'Late', '*', {nodeProperties: 'name'}) // fails: Loading of values of type String is currently not supported
@@ -216,3 +214,20 @@ RETURN gds.similarity.cosine([1], [1, 2]) // fails: Vectors must be non-empty an
 UNWIND [{}, {direction: 'OUTGOING'}, {direction: 'incoming', relationshipQuery: 'ODD'}] AS config MATCH (a), (b) WHERE a.k IN [0, 2] AND b.k IN [0, 1, 2, 4, 12] RETURN config.direction AS direction, a.k, b.k, gds.alpha.linkprediction.adamicAdar(a, b, config), gds.alpha.linkprediction.commonNeighbors(a, b, config), gds.alpha.linkprediction.preferentialAttachment(a, b, config), gds.alpha.linkprediction.resourceAllocation(a, b, config), gds.alpha.linkprediction.totalNeighbors(a, b, config), gds.alpha.linkprediction.sameCommunity(a, b, 'seed')
 CALL gds.version()
 CALL gds.list('wcc.stats') YIELD name, signature, type
+// A label or type that has no members at the moment gives an empty projection.
+CREATE (a:Gone)-[:GONE {lost: 1.0}]->(b:Gone) DETACH DELETE a, b
+CALL gds.graph.project('nodes', 'Early', {GONE: {properties: 'lost'}}) YIELD nodeCount, relationshipCount
+CALL gds.pageRank.stream('nodes', {relationshipWeightProperty: 'lost'})
+CALL gds.graph.project('some', ['Early', 'Gone'], {LINK: {}, GONE: {properties: 'lost'}}) YIELD nodeCount, relationshipCount
+CALL gds.graph.project('none', 'Gone', 'GONE') YIELD nodeCount, relationshipCount
+CALL gds.wcc.stats('none') YIELD componentCount
+CALL gds.graph.project.estimate('Gone', 'GONE') YIELD nodeCount, relationshipCount
+// With seedTargetNodes, the cutoff does not apply to the chosen targets.
+CALL gds.knn.filtered.stream('directed', {nodeProperties: 'size', topK: 2, targetNodeFilter: [$n0, $n5], similarityCutoff: 0.2, seedTargetNodes: true})
+CALL gds.knn.filtered.stream('directed', {nodeProperties: 'size', topK: 12, targetNodeFilter: [$n0, $n5], similarityCutoff: 0.2})
+CALL gds.knn.filtered.stream('directed', {nodeProperties: 'size', topK: 12, similarityCutoff: 0.2, seedTargetNodes: true})
+// The older aggregating function has separate maps for the nodes, the relationship and the configuration.
+MATCH (a)-[r:LINK]->(b) WITH gds.alpha.graph.project('older', a, b, {sourceNodeLabels: 'A', targetNodeLabels: 'A'}, {relationshipType: 'R', properties: {w: r.weight}}) AS made RETURN made.nodeCount, made.relationshipCount
+CALL gds.graph.relationshipProperty.stream('older', 'w', ['R'])
+MATCH (a)-[:LINK]->(b) WITH gds.alpha.graph.project('both', a, b, {}, {}, {undirectedRelationshipTypes: ['*']}) AS made RETURN made.nodeCount, made.relationshipCount
+MATCH (a)-[:LINK]->(b) WITH gds.alpha.graph.project('half', a, b, {sourceNodeLabels: 'A'}) AS made RETURN made.nodeCount, made.relationshipCount

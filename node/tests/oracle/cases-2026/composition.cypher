@@ -62,3 +62,8 @@ MATCH (a:A) RETURN a NEXT SET a.y = 1 RETURN count(*) AS c UNION ALL RETURN sum(
 MATCH (a:A) RETURN a NEXT WHEN a.x = 1 THEN SET a:One ELSE SET a:Other NEXT RETURN count(*)
 MATCH (a:A) RETURN a NEXT WHEN NOT EXISTS { (:C) } THEN CREATE (:C)
 MATCH (a:A) RETURN a NEXT CALL (a) { SET a.z = 1 } IN TRANSACTIONS NEXT RETURN 1 AS a
+
+// NEXT and DISTINCT pass each row on at once.
+UNWIND [1, 2, 3] AS k CREATE (:V {k: k})
+:try UNWIND [[1, 2], [2, 3]] AS e MATCH (x:V {k: e[0]}) SET x.has = false RETURN e NEXT MATCH (y:V {k: e[1]}) SET y.has = true
+:try UNWIND [[1, 2], [2, 3], [1, 2]] AS e MATCH (x:V {k: e[0]}) SET x.has = false WITH DISTINCT e MATCH (y:V {k: e[1]}) SET y.has = true

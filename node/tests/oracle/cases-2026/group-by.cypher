@@ -50,3 +50,11 @@ MATCH (n:P) RETURN DISTINCT n.g, count(*) ORDER BY min(n.v)
 MATCH (n:P) WITH n.g AS g, count(*) AS c ORDER BY max(n.k) DESC RETURN *
 MATCH (n:P) RETURN n.g AS g, count(*) AS c ORDER BY max(c)
 MATCH (n:P) RETURN n.g AS g, count(*) AS c ORDER BY n.k + max(n.k)
+
+// A subquery sees a listed key, unless it declares that variable itself.
+CREATE (:Van {no: 1})-[:TOWS]->(:Van {no: 2})
+UNWIND [{k: 1}, {k: 1}, {k: 2}] AS s RETURN COLLECT { WITH {k: 9} AS t RETURN t.k + s.k } AS c, count(*) GROUP BY s.k
+UNWIND [{k: 1}, {k: 1}, {k: 2}] AS s RETURN COLLECT { WITH {k: 9} AS s RETURN s.k } AS c, count(*) GROUP BY s.k
+UNWIND [{k: 1}, {k: 1}, {k: 2}] AS s RETURN [(v:Van {no: s.k})--(w) | w.no + s.k] AS c, count(*) GROUP BY s.k
+UNWIND [{k: 1}, {k: 1}, {k: 2}] AS s RETURN COUNT { (v:Van) WHERE v.no > s.k } AS c, count(*) GROUP BY s.k
+UNWIND [{k: 1}, {k: 1}, {k: 2}] AS s RETURN COLLECT { CALL () { RETURN s.k AS x } RETURN x } AS c, count(*) GROUP BY s.k

@@ -102,3 +102,8 @@ UNWIND [1] AS x CALL (x) { CREATE (:G) } IN CONCURRENT TRANSACTIONS DISJOINT BY 
 UNWIND [1] AS x CALL (x) { CREATE (:H) } IN TRANSACTIONS DISJOINT BY (x)
 UNWIND [1] AS x CALL (x) { CREATE (:I) } IN CONCURRENT TRANSACTIONS DISJOINT BY (y)
 UNWIND [1] AS x CALL (x) { CREATE (:J) } IN CONCURRENT TRANSACTIONS DISJOINT BY (rand())
+
+// The start times of transactions are strings only in Cypher 5.
+CYPHER 25 SHOW TRANSACTIONS YIELD startTime, currentQueryStartTime RETURN DISTINCT valueType(startTime) AS a, valueType(currentQueryStartTime) AS b
+CYPHER 25 SHOW TRANSACTIONS YIELD startTime WHERE startTime > datetime() - duration('PT5M') RETURN count(*) > 0 AS found
+CYPHER 5 SHOW TRANSACTIONS YIELD startTime, currentQueryStartTime RETURN DISTINCT valueType(startTime) AS a, valueType(currentQueryStartTime) AS b

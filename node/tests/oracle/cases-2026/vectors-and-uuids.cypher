@@ -45,3 +45,7 @@ CREATE (:A {k: 1, e: [1.0, 0.0]}), (:A {k: 2, e: [0.0, 1.0]})
 CALL db.awaitIndexes()
 MATCH (n:A) SEARCH n IN (VECTOR INDEX v FOR vector([0, 3], 2, INT8) LIMIT 1) RETURN n.k
 CALL db.index.vector.queryNodes('v', 1, vector([3, 0], 2, FLOAT32)) YIELD node RETURN node.k
+
+// An aggregating function takes uuid(), although it refuses other random functions.
+UNWIND [1, 2] AS i WITH collect({id: uuid()}) AS maps RETURN size(maps) AS size, maps[0] <> maps[1] AS differ
+UNWIND [1, 2] AS i RETURN size(collect(randomUUID())) AS size

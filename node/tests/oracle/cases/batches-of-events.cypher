@@ -63,3 +63,34 @@ CALL db.labels()
 CALL db.relationshipTypes()
 CALL apoc.meta.stats() YIELD labels, relTypesCount RETURN labels, relTypesCount
 :rollback
+
+// A procedure passes each row on at once, unless it is eager.
+CREATE (:Account {balance: 0})
+:try UNWIND [5, 7] AS d MATCH (a:Account) CALL apoc.atomic.add(a, 'balance', d) YIELD newValue CREATE (:Entry {after: a.balance})
+:try UNWIND [5, 7] AS d MATCH (a:Account) CALL apoc.atomic.add(a, 'balance', d) YIELD newValue RETURN d, a.balance
+:try UNWIND [5, 7] AS d MATCH (a:Account) WITH a, a.balance + d AS sum CALL apoc.create.setProperty(a, 'balance', sum) YIELD node RETURN sum
+:try UNWIND [5, 7] AS d MATCH (a:Account) SET a.last = 'set' WITH a, d CALL apoc.do.when(d = 5, 'SET a.last = "when" RETURN 1', '', {a: a}) YIELD value RETURN count(*)
+:try UNWIND [5, 7] AS d MATCH (a:Account) SET a.last = 'set' WITH a, d CALL apoc.do.when(d = 5, 'SET a.last = "when" RETURN 1', '', {a: a}) YIELD value RETURN a
+:try UNWIND [5, 7] AS d MATCH (a:Account) OPTIONAL CALL apoc.atomic.add(a, 'balance', d) YIELD newValue CREATE (:Entry {after: a.balance})
+:try UNWIND [['a', 'b', 1], ['b', 'c', 2]] AS r CALL apoc.merge.node(['U'], {id: r[0]}, {seen: r[2]}, {seen: r[2]}) YIELD node AS x CALL apoc.merge.node(['U'], {id: r[1]}, {seen: r[2]}, {seen: r[2]}) YIELD node AS y CREATE (x)-[:R]->(y)
+:try UNWIND [['a', 'b', 1], ['b', 'c', 2]] AS r CALL apoc.merge.node.eager(['U'], {id: r[0]}, {seen: r[2]}, {seen: r[2]}) YIELD node AS x CALL apoc.merge.node.eager(['U'], {id: r[1]}, {seen: r[2]}, {seen: r[2]}) YIELD node AS y CREATE (x)-[:R]->(y)
+
+// A pattern before a procedure sees what the procedure has written for earlier rows. A function sees the rows so far.
+CREATE (:Account {balance: 0})
+:try UNWIND ['a', 'a', 'b'] AS id OPTIONAL MATCH (u:U {id: id}) CALL apoc.do.when(u IS NULL, 'CREATE (:U {id: id}) RETURN 1', '', {id: id}) YIELD value RETURN count(*) > 0 AS v
+:try UNWIND [1, 2] AS i MATCH (a:Account) CREATE (a)-[:R]->(b:B) SET b.degree = apoc.node.degree(a)
+
+// Reading clauses between two writes keep the order of the rows.
+UNWIND [1, 2, 3] AS k CREATE (:V {k: k})
+:try UNWIND [[1, 2], [2, 3]] AS e MATCH (x:V {k: e[0]}) SET x.has = false WITH e MATCH (y:V {k: e[1]}) SET y.has = true
+:try UNWIND [[1, 2], [2, 3]] AS e MATCH (x:V {k: e[0]}) REMOVE x:Has WITH e OPTIONAL MATCH (y:V {k: e[1]}) SET y:Has
+:try UNWIND [[1, 2], [2, 3]] AS e MATCH (x:V {k: e[0]}) SET x.has = false WITH e CALL (e) { MATCH (y:V {k: e[1]}) RETURN y } SET y.has = true
+:try UNWIND [[1, 2], [2, 3]] AS e MATCH (x:V {k: e[0]}) SET x.has = false WITH e LIMIT 5 MATCH (y:V {k: e[1]}) SET y.has = true
+:try UNWIND [[1, 2], [2, 3]] AS e MATCH (x:V {k: e[0]}) SET x.has = false WITH e UNWIND e[1..] AS k MATCH (y:V {k: k}) SET y.has = true
+:try UNWIND [[1, 2], [2, 3], [3, 1]] AS e MATCH (x:V {k: e[0]}) SET x.has = false WITH e LIMIT 2 MATCH (y:V {k: e[1]}) SET y.has = true
+:try UNWIND [[1, 2], [2, 3]] AS e MATCH (x:V {k: e[0]}) SET x.has = false WITH e ORDER BY e[0] MATCH (y:V {k: e[1]}) SET y.has = true
+
+// A key of a map counts as a property that is read.
+UNWIND [1, 2, 3] AS k CREATE (:V {k: k})
+:try UNWIND [{k: 1, props: {state: 'given'}}, {k: 1, props: {}}] AS r MATCH (x:V {k: r.k}) SET x.state = 'new' SET x += r.props
+:try UNWIND [{a: 1, b: 2, p: 1}, {a: 2, b: 3, p: 2}] AS r MATCH (x:V {k: r.a}), (y:V {k: r.b}) SET x.p = r.p SET y.p = -r.p

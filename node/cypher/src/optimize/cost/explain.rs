@@ -40,6 +40,14 @@ impl Walk<'_, '_> {
                     update: Update::Merge { search: inner, .. } | Update::Subquery { operators: inner, .. },
                     ..
                 } => drop(self.follow(inner, estimate.clone())),
+                Operator::Update {
+                    update: Update::RowByRow(steps),
+                    ..
+                } => {
+                    for step in steps {
+                        estimate = self.follow(step, estimate);
+                    }
+                }
                 Operator::Project(_)
                 | Operator::Distinct(_)
                 | Operator::Sort { .. }

@@ -92,7 +92,8 @@ async fn run_schema(call: &Invocation<'_>) -> Result<()> {
             name.as_ref().is_some_and(is_parameter) || options.as_ref().is_some_and(|text| text.contains('$'))
         }
         Some(Command::Drop { name, .. }) => is_parameter(name),
-        Some(Command::CreateLookupIndex { .. } | Command::Await { .. }) => false,
+        Some(Command::CreateLookupIndex { options, .. }) => options.as_ref().is_some_and(|text| text.contains('$')),
+        Some(Command::Await { .. }) => false,
     };
     if has_parameter {
         return Err(call.failure("a command cannot have parameters: write their values into its text"));

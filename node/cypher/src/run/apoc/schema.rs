@@ -22,12 +22,13 @@ async fn assert(call: &Invocation<'_>) -> Result<()> {
     let drops = matches!(call.arguments[2], Datum::Boolean(true));
     let run = |command| call.context.ask(Request::Command(Box::new(command)));
     let mut rows = Vec::new();
-    // As in Neo4j, vector and full-text indexes are left alone.
+    // Vector and full-text indexes are left alone.
     let is_managed = |rule: &&Rule| rule.is_enforced() && rule.definition.search().is_none();
+    let mut missing = wanted.clone();
     for rule in call.context.schema.rules.iter().filter(is_managed) {
         call.context.work(wanted.len()).await;
-        let is_wanted = wanted.extract_if(.., |wanted| *wanted == rule.definition).count() > 0;
-        if is_wanted || !drops {
+        missing.retain(|wanted| !serves_as(&rule.definition, wanted));
+        if !drops || wanted.iter().any(|wanted| serves_as(&rule.definition, wanted)) {
             rows.push(row(&rule.definition, "KEPT"));
             continue;
         }
@@ -39,7 +40,7 @@ async fn assert(call: &Invocation<'_>) -> Result<()> {
         .await;
         rows.push(row(&rule.definition, "DROPPED"));
     }
-    for definition in wanted {
+    for definition in missing {
         rows.push(row(&definition, "CREATED"));
         run(Command::Create {
             name: None,
@@ -50,6 +51,16 @@ async fn assert(call: &Invocation<'_>) -> Result<()> {
         .await;
     }
     call.give_all(rows).await
+}
+
+/// A call names no kind of index, and does not tell labels from types. So any index of the properties will do.
+fn serves_as(existing: &Definition, wanted: &Definition) -> bool {
+    let is_of_kind = if wanted.kind.is_unique() {
+        existing.kind.is_unique()
+    } else {
+        !existing.kind.is_constraint()
+    };
+    is_of_kind && existing.label == wanted.label && existing.properties == wanted.properties
 }
 
 /// Each label has a list of properties, or of lists of properties.

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use kotoba_graph::id::EntityId;
 use kotoba_graph::record::Locator;
 use kotoba_graph::value::{Properties, Value};
-use kotoba_projections::{Call, Page};
+use kotoba_projections::{Call, Page, UNUSED_LABELS, UNUSED_TYPES};
 
 use self::job::{Job, value_of};
 pub use self::projector::Projector;
@@ -25,6 +25,7 @@ use crate::builtin::Mode;
 use crate::changes::Entity;
 use crate::datum::{Datum, Edge, Path};
 use crate::error::Result;
+use crate::mention::{MAX_MENTIONS, Mentioned};
 
 /// All procedures that run as jobs have this code.
 pub const PROCEDURE: NativeProcedure = |call| Box::pin(run(call));
@@ -86,6 +87,7 @@ async fn give(
     );
     let wants_path = call.used_outputs().any(|name| name == "path");
     for mut values in rows {
+        note_unused_names(call.context, names, &values);
         let mut take = |position: usize| Datum::from(std::mem::replace(&mut values[position], Value::Null));
         let mut row = Vec::from_iter(
             positions
@@ -110,6 +112,25 @@ async fn give(
         call.give(row).await?;
     }
     Ok(())
+}
+
+/// A projection of a label or type that nothing has is empty. Its client is warned, because the name may be misspelt.
+fn note_unused_names(context: &Context, fields: &[String], values: &[Value]) {
+    for (field, value) in fields.iter().zip(values) {
+        let (what, names) = match (field.as_str(), value) {
+            (UNUSED_LABELS, Value::List(names)) => (Mentioned::Label, names),
+            (UNUSED_TYPES, Value::List(names)) => (Mentioned::RelationshipType, names),
+            _ => continue,
+        };
+        let mut unused = lock(&context.unused_names);
+        for name in names {
+            if let Value::String(name) = name
+                && unused.len() < MAX_MENTIONS
+            {
+                unused.insert((what, name.clone()));
+            }
+        }
+    }
 }
 
 /// Connects some nodes by virtual relationships. The path is null if one of them does not exist in the database.

@@ -1,5 +1,9 @@
 // [Graph algorithms: older procedures]
 
+// AGGREGATE gds.alpha.graph.project(graphName :: STRING, sourceNode :: ANY, targetNode = null :: ANY,
+//   nodesConfig = null :: ANY, relationshipConfig = null :: ANY, configuration = null :: ANY) :: MAP
+// Does the same as the function `gds.graph.project`, with separate maps for the nodes and for the relationship.
+
 // WRITE gds.alpha.scc.write(graphName :: STRING, configuration = {} :: MAP) :: (preProcessingMillis :: INTEGER,
 //   computeMillis :: INTEGER, writeMillis :: INTEGER, postProcessingMillis :: INTEGER, nodes :: INTEGER,
 //   communityCount :: INTEGER, setCount :: INTEGER, minSetSize :: INTEGER, maxSetSize :: INTEGER, p1 :: INTEGER,

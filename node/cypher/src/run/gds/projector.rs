@@ -22,6 +22,34 @@ impl<'a> Projector<'a> {
         Ok(Projector(Job::start(context, call).await))
     }
 
+    /// Turns the three maps of `gds.alpha.graph.project` into the data of a row and the configuration.
+    pub fn of_older_arguments(maps: [&Datum; 3]) -> Result<[Datum; 2]> {
+        if let Some(other) = maps.iter().find(|map| !map.kind().meets(Kinds::MAP)) {
+            return Err(other.mismatch("gds.alpha.graph.project()", Kinds::MAP));
+        }
+        let [mut data, relationship, mut configuration] = maps.map(|map| map.as_entries().clone());
+        for (key, value) in relationship.iter() {
+            match key.as_str() {
+                "relationshipType" | "relationshipProperties" => data.insert(key.clone(), value.clone()),
+                "properties" => data.insert("relationshipProperties".to_owned(), value.clone()),
+                // Release 0.4.0 took this argument for the configuration.
+                _ => configuration.insert(key.clone(), value.clone()),
+            };
+        }
+        // The older function allows labels and properties for one end alone.
+        for key in [
+            "sourceNodeLabels",
+            "targetNodeLabels",
+            "sourceNodeProperties",
+            "targetNodeProperties",
+        ] {
+            if !data.keys().any(|given| given.eq_ignore_ascii_case(key)) {
+                data.insert(key.to_owned(), Datum::Null);
+            }
+        }
+        Ok([data.into(), configuration.into()])
+    }
+
     pub async fn add(&mut self, source: &Datum, target: &Datum, data: &Datum) -> Result<()> {
         let id_of = |end: &Datum| match end {
             Datum::Node(id) => Ok(id.to_signed_short()),

@@ -1,13 +1,15 @@
 //! The procedures behind `SHOW TRANSACTIONS` and `TERMINATE TRANSACTIONS`. The caller of the statement asks the members.
 
-use kotoba_graph::value::Properties;
+use kotoba_graph::value::{Properties, Value};
 
 use super::Rows;
 use crate::datum::{Datum, Kinds};
 use crate::error::{ErrorKind, Result};
+use crate::language::Language;
 use crate::run::Request;
 use crate::run::context::Context;
 use crate::run::procedure::Invocation;
+use crate::temporal::{self, Form};
 
 const MAX_IDS: usize = 1_000;
 const MAX_ID_BYTES: usize = 256;
@@ -21,7 +23,22 @@ pub async fn show(call: &Invocation<'_>) -> Result<()> {
                 .iter()
                 .any(|id| row.get("transactionId") == Some(&id.as_str().into()))
     });
+    if call.context.ambient.language == Language::Cypher25 {
+        rows.iter_mut().try_for_each(parse_times)?;
+    }
     call.give_all(columns(rows, call)).await
+}
+
+/// Members send the times as strings, which is their type in Cypher 5.
+fn parse_times(row: &mut Properties) -> Result<()> {
+    for column in ["startTime", "currentQueryStartTime"] {
+        if let Some(time) = row.get_mut(column)
+            && let Value::String(text) = time
+        {
+            *time = temporal::parse(Form::DateTime, text, 0)?;
+        }
+    }
+    Ok(())
 }
 
 pub async fn terminate(call: &Invocation<'_>) -> Result<()> {

@@ -75,8 +75,17 @@ impl Parser<'_> {
         self.expect("ON")?;
         self.eat("EACH");
         self.expression()?;
-        self.behind("OPTIONS", Self::expression)?;
-        Ok(Command::CreateLookupIndex { if_not_exists })
+        let options = self.text_of_options()?;
+        Ok(Command::CreateLookupIndex { options, if_not_exists })
+    }
+
+    fn text_of_options(&mut self) -> Result<Option<String>> {
+        self.behind("OPTIONS", |this| {
+            let start = this.peek().offset;
+            this.expression()?;
+            let last = this.token(this.position - 1);
+            Ok(this.text[start..last.offset + last.text.len()].to_owned())
+        })
     }
 
     /// An index of a kind, or a constraint.
@@ -93,8 +102,7 @@ impl Parser<'_> {
             vec![property(self)?]
         };
         let kind = index.map_or_else(|| self.requirement(), Ok)?;
-        // They choose among Neo4j's implementations.
-        self.behind("OPTIONS", Self::expression)?;
+        let options = self.text_of_options()?;
         let definition = Definition {
             kind,
             of_edges,
@@ -104,7 +112,7 @@ impl Parser<'_> {
         Ok(Command::Create {
             name,
             definition,
-            options: None,
+            options,
             if_not_exists,
         })
     }
@@ -130,12 +138,7 @@ impl Parser<'_> {
             self.expect("[")?;
             properties.extend(self.until("]", property)?);
         }
-        let options = self.behind("OPTIONS", |this| {
-            let start = this.peek().offset;
-            this.expression()?;
-            let last = this.token(this.position - 1);
-            Ok(this.text[start..last.offset + last.text.len()].to_owned())
-        })?;
+        let options = self.text_of_options()?;
         let definition = Definition {
             kind: Kind::Search(Box::new(search)),
             of_edges,

@@ -149,7 +149,7 @@ impl Gateway {
                 (attempt, progress) = attempt.advance(true).await.ok()?;
                 match progress {
                     Progress::Rows(rows) => result = result.with_rows(rows).filter(|own| own.memory() <= max_bytes)?,
-                    Progress::Done(_, description) => {
+                    Progress::Done(_, description, _) => {
                         description.iter().for_each(|description| result.add_work(description));
                         return Some(result);
                     }

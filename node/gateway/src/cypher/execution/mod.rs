@@ -41,7 +41,7 @@ use super::contention::Fingerprint;
 use super::memory::StatementMemory;
 use super::read_set::ReadSet;
 use super::usage::Usage;
-use super::{Failure, Options, Rights, code};
+use super::{Failure, Notification, Options, Rights, code};
 use crate::Gateway;
 use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
 use crate::snapshot::Snapshot;
@@ -83,7 +83,7 @@ pub enum Progress {
     Batch,
     /// The statement starts over, because it had to wait for a lock. Its rows so far are void.
     Again,
-    Done(Counters, Option<Box<Description>>),
+    Done(Counters, Option<Box<Description>>, Vec<Notification>),
 }
 
 pub struct Attempt {
@@ -328,7 +328,7 @@ impl Attempt {
             let statement = self.running().inputs.statement.clone();
             let command = statement.plan.command.as_ref().expect("it was tested above");
             let counters = Box::pin(self.run_command(command, &statement)).await?;
-            return Ok((self, Progress::Done(counters, None)));
+            return Ok((self, Progress::Done(counters, None, Vec::new())));
         }
         if let Some(done) = self.running().done.take() {
             return Ok((self, done));
@@ -477,7 +477,9 @@ impl Attempt {
                     break Some(self.counted(rows)?);
                 }
                 Step::Done(counters) => {
-                    let done = Progress::Done(counters, run.description().map(Box::new));
+                    let unused_names = run.unused_names().into_iter();
+                    let warnings = unused_names.map(|(what, name)| Notification::about(what, &name));
+                    let done = Progress::Done(counters, run.description().map(Box::new), warnings.collect());
                     self.changes = run.into_changes();
                     self.running().memory.release();
                     self.running().fetched = None;

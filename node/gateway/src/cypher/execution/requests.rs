@@ -19,9 +19,10 @@ use crate::Gateway;
 use crate::admission::ClientId;
 use crate::changes::EventCursor;
 use crate::cypher::activity::Activity;
-use crate::cypher::command::{actions_of, configure};
+use crate::cypher::command::actions_of;
 use crate::cypher::contention::Fingerprint;
 use crate::cypher::import::read_csv;
+use crate::cypher::index_options::configure;
 use crate::cypher::projections::RunningJob;
 use crate::cypher::{Failure, Options, Rights, code};
 
@@ -160,6 +161,9 @@ impl Attempt {
         let configured;
         let command = match command {
             Command::Create {
+                options: Some(text), ..
+            }
+            | Command::CreateLookupIndex {
                 options: Some(text), ..
             } => {
                 configured = configure(command.clone(), self.evaluate(text, statement).await?)?;

@@ -97,6 +97,12 @@ impl Encode for Value {
             Value::LocalTime(_) => temporal(out, "LocalTime"),
             Value::Time(_) => temporal(out, "Time"),
             Value::LocalDateTime(_) => temporal(out, "LocalDateTime"),
+            // Plain JSON has ISO 8601, which cannot name a zone.
+            Value::DateTime(time) if time.zone.is_some() && format == Format::Plain => {
+                let mut with_offset = time.clone();
+                with_offset.zone = None;
+                Value::DateTime(with_offset).encode(format, out)
+            }
             Value::DateTime(time) if time.zone.is_some() => temporal(out, "ZonedDateTime"),
             Value::DateTime(_) => temporal(out, "OffsetDateTime"),
             Value::Duration(_) => temporal(out, "Duration"),

@@ -95,7 +95,9 @@ fn misfit(text: &str, pattern: &str) -> Error {
 
 fn make(arguments: &Arguments, form: Form) -> Result<Datum> {
     if let Some((text, pattern)) = with_pattern(arguments)? {
-        let value = pattern::parse_strictly(text, pattern)?.and_then(|moment| moment.into_value(form).ok());
+        let unreadable = |error: Error| ErrorKind::Syntax.error(format!("InvalidTemporalPattern: {error}"));
+        let parsed = pattern::parse_strictly(text, pattern, Dialect::Formatter).map_err(unreadable)?;
+        let value = parsed.and_then(|parsed| parsed.into_value(form));
         return value.map(Datum::from).ok_or_else(|| misfit(text, pattern));
     }
     let now = arguments.ambient.statement_began;

@@ -5,6 +5,9 @@ use kotoba_temporal::parse_offset;
 
 use crate::error::{ErrorKind, Result, quoted};
 
+/// The offset of a named zone that no moment holds yet. With it, an hour that comes twice is taken for the first time.
+const NO_OFFSET: i32 = i32::MAX;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Zone {
     /// Seconds east of UTC. Of a named zone it is the offset at the moment that holds it.
@@ -32,10 +35,14 @@ impl Zone {
             ))
         };
         Ok(Zone {
-            // No moment has it, so an hour that comes twice is taken for the first time.
-            offset: i32::MAX,
+            offset: NO_OFFSET,
             name: Some(zone_name(&text.replace(' ', "_")).ok_or_else(unknown)?),
         })
+    }
+
+    /// Returns false for a named zone whose offset is not known yet.
+    pub fn has_offset(&self) -> bool {
+        self.offset != NO_OFFSET
     }
 
     /// The same zone at an instant, in seconds since the epoch.

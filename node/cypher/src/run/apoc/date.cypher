@@ -30,7 +30,7 @@ datetime(time).epochMillis
 
 // FUNCTION apoc.date.toISO8601(time :: INTEGER, unit = 'ms' :: STRING) :: STRING
 // Writes a time since 1970 as in ISO 8601.
-apoc.date.format(time, unit, 'date_time')
+apoc.date.format(time, unit, "yyyy-MM-dd'T'HH:mm:ss.SSSXXX")
 
 // FUNCTION apoc.temporal.format(temporal :: ANY, format = 'yyyy-MM-dd' :: STRING) :: STRING
 // Writes a date, a time or a duration in a format. A format is a pattern of Java's `DateTimeFormatter`, or a name such
@@ -42,4 +42,4 @@ apoc.temporal.format(input, format)
 
 // FUNCTION apoc.temporal.toZonedTemporal(time :: STRING, format = 'yyyy-MM-dd HH:mm:ss' :: STRING,
 //   timezone = 'UTC' :: STRING) :: ZONED DATETIME
-// Parses a text into a date and time. The format is as in `apoc.temporal.format`.
+// Parses a text into a date and time. The format is as in `apoc.date.format`.

@@ -1,8 +1,6 @@
 //! `apoc.date.*` and `apoc.temporal.*`.
 
 use kotoba_graph::value::Value;
-use kotoba_graph::value::zone::offsets_of_local_time;
-use kotoba_temporal::calendar::Civil;
 use kotoba_temporal::{DAY, SECOND};
 
 use super::failure;
@@ -27,17 +25,11 @@ const FUNCTIONS: &[NativeFunction] = &[
         }
         in_unit(i128::from(a.integer(0)) * nanoseconds_of(a.text(1))?, a.text(2))
     }),
-    NativeFunction::strict("apoc.date.convertFormat", |a| {
-        if a.text(0).is_empty() {
-            return Ok(Datum::Null);
-        }
-        let moment = parse(a, a.text(1), Dialect::Formatter)?;
-        Ok(format(&moment, a.text(2), Dialect::Formatter)?.into())
-    }),
+    NativeFunction::strict("apoc.date.convertFormat", convert_format),
     NativeFunction::strict("apoc.date.format", |a| {
         let instant = i128::from(a.integer(0)) * nanoseconds_of(a.text(1))?;
-        let moment = Moment::at(instant, Some(&zone_named(a.text(3))?))?;
-        Ok(format(&moment, or_default(a.text(2)), Dialect::Simple)?.into())
+        let text = pattern::format_instant(instant, &zone_named(a.text(3))?, or_default(a.text(2)));
+        Ok(text.map_err(as_failure)?.into())
     }),
     NativeFunction::strict("apoc.date.parse", parse_instant),
     NativeFunction::strict("apoc.temporal.format", format_temporal),
@@ -48,8 +40,8 @@ fn as_failure(error: Error) -> Error {
     failure(error.to_string())
 }
 
-fn format(moment: &Moment, pattern: &str, dialect: Dialect) -> Result<String> {
-    pattern::format(moment, pattern, dialect).map_err(as_failure)
+fn format(moment: &Moment, pattern: &str) -> Result<String> {
+    pattern::format(moment, pattern, Dialect::Apoc).map_err(as_failure)
 }
 
 fn zone_named(name: &str) -> Result<Zone> {
@@ -60,41 +52,60 @@ fn or_default(pattern: &str) -> &str {
     if pattern.is_empty() { DEFAULT_PATTERN } else { pattern }
 }
 
-/// Reads the first argument.
-fn parse(arguments: &Arguments, pattern: &str, dialect: Dialect) -> Result<Moment> {
-    let today = Civil::of((arguments.ambient.statement_began / i128::from(DAY)) as i64);
-    pattern::parse(arguments.text(0), or_default(pattern), dialect, today.year).map_err(as_failure)
+fn misfit(text: &str, pattern: &str) -> Error {
+    failure(format!("{} does not fit the format {}", quoted(text), quoted(pattern)))
+}
+
+fn convert_format(arguments: &Arguments) -> Result<Datum> {
+    let text = arguments.text(0);
+    if text.is_empty() {
+        return Ok(Datum::Null);
+    }
+    let pattern = or_default(arguments.text(1));
+    let parsed = pattern::parse_strictly(text, pattern, Dialect::Apoc).map_err(as_failure)?;
+    let parsed = parsed.ok_or_else(|| misfit(text, pattern))?;
+    // If the new format needs a part that the text lacks, that part has its first value.
+    let converted =
+        format(&parsed.moment(), arguments.text(2)).or_else(|_| format(&parsed.first_moment(), arguments.text(2)));
+    Ok(converted?.into())
+}
+
+/// Reads the first argument, and returns its instant.
+fn parse(arguments: &Arguments, pattern: &str, zone: &Zone) -> Result<i128> {
+    let text = arguments.text(0);
+    let instant = pattern::parse_leniently(text, pattern, zone, arguments.ambient.statement_began);
+    instant.map_err(as_failure)?.ok_or_else(|| misfit(text, pattern))
 }
 
 fn parse_instant(arguments: &Arguments) -> Result<Datum> {
-    if arguments.text(0).is_empty() {
+    if arguments.text(0).trim().is_empty() {
         return Ok(Datum::Null);
     }
-    let mut moment = parse(arguments, arguments.text(2), Dialect::Simple)?;
-    let mut zone = zone_named(arguments.text(3))?;
-    // Java's older classes take an hour that comes twice for its second time.
-    let local_seconds = moment.local().div_euclid(SECOND.into()) as i64;
-    let offsets = zone
-        .name
-        .as_ref()
-        .and_then(|name| offsets_of_local_time(name, local_seconds));
-    if let Some((_, Some(later))) = offsets {
-        zone.offset = later;
-    }
-    moment.zone.get_or_insert(zone);
-    in_unit(moment.instant(), arguments.text(1))
+    let zone = zone_named(arguments.text(3))?;
+    in_unit(
+        parse(arguments, or_default(arguments.text(2)), &zone)?,
+        arguments.text(1),
+    )
 }
 
 fn parse_zoned(arguments: &Arguments) -> Result<Datum> {
     if arguments.text(0).is_empty() {
         return Ok(Datum::Null);
     }
-    let mut moment = parse(arguments, arguments.text(1), Dialect::Formatter)?;
+    let pattern = or_default(arguments.text(1));
     let zone = zone_named(arguments.text(2))?;
-    moment.zone.get_or_insert(zone.clone());
-    Ok(Moment::at(moment.instant(), Some(&zone))?
-        .into_value(Form::DateTime)?
-        .into())
+    // Released versions took the patterns of `DateTimeFormatter` here, with optional sections and with `uuuu` for the year.
+    let strictly = || {
+        let parsed = pattern::parse_strictly(arguments.text(0), pattern, Dialect::Apoc)
+            .ok()
+            .flatten();
+        parsed.filter(|_| pattern.contains('[') || pattern.contains("uu"))
+    };
+    let instant = match parse(arguments, pattern, &zone) {
+        Ok(instant) => instant,
+        Err(error) => strictly().ok_or(error)?.first_instant(&zone),
+    };
+    Ok(Moment::at(instant, Some(&zone))?.into_value(Form::DateTime)?.into())
 }
 
 fn nanoseconds_of(unit: &str) -> Result<i128> {
@@ -129,5 +140,5 @@ fn format_temporal(arguments: &Arguments) -> Result<Datum> {
         }
         other => Moment::of(other).ok_or_else(refusal)?.1,
     };
-    Ok(format(&moment, arguments.text(1), Dialect::Formatter)?.into())
+    Ok(format(&moment, arguments.text(1))?.into())
 }

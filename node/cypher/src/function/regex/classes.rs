@@ -1,5 +1,7 @@
 //! Java's named character classes, in the syntax of the crate `regex`.
 
+use super::blocks;
+
 pub const HORIZONTAL_SPACE: &str = r"[ \t\xA0\x{1680}\x{180E}\x{2000}-\x{200A}\x{202F}\x{205F}\x{3000}]";
 pub const VERTICAL_SPACE: &str = r"[\n-\r\x85\x{2028}\x{2029}]";
 
@@ -39,8 +41,10 @@ const OTHERS: [(&str, &str); 12] = [
 
 /// Returns the class that `\p{name}` stands for.
 pub fn named(name: &str, is_unicode: bool, ignores_case: bool) -> Result<String, &'static str> {
-    if name.starts_with("In") || name.starts_with("blk=") || name.starts_with("block=") {
-        return Err(r"Unicode blocks are not supported; use a script such as \p{IsGreek}, or a range");
+    let property = name.split_once('=');
+    let block = property.filter(|(key, _)| key.eq_ignore_ascii_case("blk") || key.eq_ignore_ascii_case("block"));
+    if let Some(block) = block.map(|(_, block)| block).or(name.strip_prefix("In")) {
+        return blocks::class_of(block).ok_or("a block of Unicode has an unknown name");
     }
     if !name.chars().all(|c| c.is_ascii_alphanumeric() || "_= -".contains(c)) {
         return Err("the name of a character class is not valid");

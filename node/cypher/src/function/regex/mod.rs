@@ -3,13 +3,16 @@
 //! A pattern is translated for the crate `regex`, which takes linear time. A pattern that this crate cannot express, or that
 //! would be too large for it, is matched by backtracking.
 
+mod anchors;
 mod backtracker;
+mod blocks;
 mod classes;
 mod matcher;
 pub mod replace;
 mod searcher;
 mod translate;
 
+use self::anchors::Anchors;
 use self::backtracker::Backtracker;
 pub use self::backtracker::Groups;
 use self::matcher::Matcher;
@@ -23,13 +26,9 @@ const MAX_COMPILED_BYTES: usize = 1 << 20;
 const UNITS_OF_BACKTRACKING: usize = 2_000;
 
 /// A compiled pattern, which matches whole strings.
-///
-/// In Java, `$` and `\Z` match at the end of the text and before a line break that ends it. The linear engine has no such
-/// anchor, so it takes them for the end of the text. If it finds no match in a text that ends with a line break, the
-/// backtracking engine decides.
 pub struct Regex {
     linear: Option<Matcher>,
-    has_line_end: bool,
+    anchors: Anchors,
     backtracker: Backtracker,
 }
 
@@ -40,7 +39,7 @@ impl Regex {
             linear: (!translation.needs_backtracking)
                 .then(|| Matcher::new(&translation.text).ok())
                 .flatten(),
-            has_line_end: translation.has_line_end,
+            anchors: translation.anchors,
             backtracker: Backtracker::new(pattern)?.anchored(),
         })
     }
@@ -49,7 +48,12 @@ impl Regex {
     pub async fn matches<F: Future>(&self, text: &str, work: impl Fn(usize) -> F) -> Result<bool> {
         if let Some(linear) = &self.linear {
             let is_match = linear.matches(text, &work).await;
-            if is_match || !(self.has_line_end && ends_with_line_break(text)) {
+            let can_be_wrong = if is_match {
+                self.anchors.can_invent_match_at_end(text)
+            } else {
+                self.anchors.can_miss_match(text)
+            };
+            if !can_be_wrong {
                 return Ok(is_match);
             }
         }
@@ -63,10 +67,6 @@ fn translate_for_linear(pattern: &str) -> Result<Translation> {
         return Err(refusal(pattern, &format!("it has more than {MAX_PATTERN_BYTES} bytes")));
     }
     translate(pattern, Engine::Linear).map_err(|reason| refusal(pattern, reason))
-}
-
-fn ends_with_line_break(text: &str) -> bool {
-    text.ends_with(['\n', '\r'])
 }
 
 fn refusal(pattern: &str, reason: &str) -> Error {

@@ -5,6 +5,7 @@
 
 use std::ops::RangeInclusive;
 
+use super::anchors::Anchors;
 use super::classes::{self, HORIZONTAL_SPACE, VERTICAL_SPACE};
 
 /// Classes inside classes are read recursively.
@@ -26,7 +27,7 @@ const STEP: &str = r"(?![^\s\S])";
 /// The engine that a translation is for.
 #[derive(Clone, Copy)]
 pub enum Engine {
-    /// This engine takes `$` and `\Z` for the end of the text.
+    /// This engine has simpler anchors, which [`Anchors`] describes.
     Linear,
     Backtracking,
 }
@@ -36,8 +37,7 @@ pub struct Translation {
     pub text: String,
     /// If this is true, the linear engine cannot run the pattern.
     pub needs_backtracking: bool,
-    /// Whether the pattern has an anchor that also matches before a line break at the end of the text.
-    pub has_line_end: bool,
+    pub anchors: Anchors,
     /// The name of each capturing group, which may be empty. The first is that of group 1.
     pub groups: Vec<String>,
 }
@@ -254,8 +254,7 @@ impl Translator<'_> {
             '.' if flags.unix_lines => r"[^\n]",
             '.' => r"[^\n\r\x85\x{2028}\x{2029}]",
             '^' if !flags.multiline => r"\A",
-            '^' if flags.unix_lines => "(?m:^)",
-            '^' => "(?mR:^)",
+            '^' => self.start_of_any_line(),
             '$' if flags.multiline => self.end_of_any_line(),
             '$' => self.end_of_last_line(),
             '\\' if self.eat("Z") => self.end_of_last_line(),
@@ -284,16 +283,42 @@ impl Translator<'_> {
         Ok(fixed.to_owned())
     }
 
-    fn end_of_any_line(&self) -> &'static str {
-        if self.flags.unix_lines { "(?m:$)" } else { "(?mR:$)" }
+    /// In Java, no line starts at the end of the text.
+    fn start_of_any_line(&mut self) -> &'static str {
+        self.result.anchors.has_line_anchor |= !self.flags.unix_lines;
+        self.result.anchors.can_start_line_at_end |= !self.requires_character();
+        match (self.engine, self.flags.unix_lines) {
+            (Engine::Linear, true) => "(?m:^)",
+            (Engine::Linear, false) => "(?mR:^)",
+            (Engine::Backtracking, true) => r"(?:(?m:^)(?!\z))",
+            (Engine::Backtracking, false) => r"(?:(?:(?mR:^)|(?<=[\x85\x{2028}\x{2029}]))(?!\z))",
+        }
+    }
+
+    /// Returns true if the rest of the pattern plainly begins with a character that must be there.
+    fn requires_character(&self) -> bool {
+        let after_class = [r"\d", r"\s", r"\S", r"\w"]
+            .into_iter()
+            .find_map(|class| self.rest.strip_prefix(class));
+        let after = after_class.or(self.rest.strip_prefix(|c| !r"\^$|()[{*+?".contains(c)));
+        !self.flags.comments && after.is_some_and(|after| !after.starts_with(['*', '?', '{']))
+    }
+
+    fn end_of_any_line(&mut self) -> &'static str {
+        self.result.anchors.has_line_anchor |= !self.flags.unix_lines;
+        match self.engine {
+            _ if self.flags.unix_lines => "(?m:$)",
+            Engine::Linear => "(?mR:$)",
+            Engine::Backtracking => r"(?:(?mR:$)|(?=[\x85\x{2028}\x{2029}]))",
+        }
     }
 
     fn end_of_last_line(&mut self) -> &'static str {
-        self.result.has_line_end = true;
+        self.result.anchors.has_last_line_end = true;
         match self.engine {
             Engine::Linear => r"\z",
             Engine::Backtracking if self.flags.unix_lines => r"(?:(?=\n?\z))",
-            Engine::Backtracking => r"(?:(?mR:$)(?=\r?\n?\z))",
+            Engine::Backtracking => r"(?:(?=(?mR:$)\r?\n?\z|[\x85\x{2028}\x{2029}]\z))",
         }
     }
 

@@ -22,7 +22,10 @@ replace(replace(apoc.text.base64Encode(url), '+', '-'), '/', '_')
 
 // FUNCTION apoc.text.camelCase(text :: STRING) :: STRING
 // Joins the words of a string, as in `fooBar`.
-apoc.text.decapitalize(apoc.text.upperCamelCase(text))
+reduce(
+  result = left(text, 0), word IN apoc.text.split(toLower(text), '[^\\p{L}0-9]+') |
+  result + CASE result WHEN '' THEN word ELSE apoc.text.capitalize(word) END
+)
 
 // FUNCTION apoc.text.capitalize(text :: STRING) :: STRING
 // Converts the first character to upper case.
@@ -146,8 +149,12 @@ text + apoc.text.repeat(left(delimiter, 1), count - size(text))
 apoc.text.join(apoc.text.split(trim(text), '[^\\p{L}0-9_]+', -1), delimiter)
 
 // FUNCTION apoc.text.snakeCase(text :: STRING) :: STRING
-// Joins the words of a string, as in `foo-bar`.
-replace(toLower(apoc.text.toUpperCase(text)), '_', '-')
+// Joins the words of a string, as in `foo-bar`. A capital letter after a small letter or a digit begins a word.
+toLower(apoc.text.join([
+  word IN apoc.text.split(
+    CASE WHEN text =~ '[\\p{Lu}0-9_]+' THEN text ELSE apoc.text.replace(text, '([\\p{Ll}0-9])(\\p{Lu})', '$1 $2') END, '[^\\p{L}0-9]+'
+  ) WHERE word <> ''
+], '-'))
 
 // FUNCTION apoc.text.sorensenDiceSimilarity(text1 :: STRING, text2 :: STRING, languageTag = 'en' :: STRING) :: FLOAT
 // Returns the share of the pairs of letters that the words of two strings have in common, without regard to case.
@@ -169,9 +176,9 @@ head(COLLECT { CALL kotoba.toCypher(value, config) YIELD text RETURN text })
 // Does the work of `apoc.text.toCypher`.
 
 // FUNCTION apoc.text.toUpperCase(text :: STRING) :: STRING
-// Joins the words of a string, as in `FOO_BAR`.
+// Joins the words of a string, as in `FOO_BAR`. A capital letter after a small letter or a digit begins a word.
 toUpper(apoc.text.join(
-  [word IN apoc.text.split(apoc.text.replace(text, '(\\p{Ll})(\\p{Lu})', '$1 $2'), '[^\\p{L}0-9]+') WHERE word <> ''], '_'
+  [word IN apoc.text.split(apoc.text.replace(text, '([\\p{Ll}0-9])(\\p{Lu})', '$1 $2'), '[^\\p{L}0-9]+') WHERE word <> ''], '_'
 ))
 
 // FUNCTION apoc.text.upperCamelCase(text :: STRING) :: STRING

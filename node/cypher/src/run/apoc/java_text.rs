@@ -38,23 +38,61 @@ pub fn hashed_text(value: &Datum) -> String {
     }
 }
 
-/// The entries are in the order of the buckets of a `HashMap` that was made for their number.
-///
-/// Within a bucket, Java keeps the order in which the client wrote the keys. That order is not known here, so they are sorted.
 fn map_text(map: &Map) -> String {
-    let mut buckets = map.len().next_power_of_two();
-    while 4 * map.len() > 3 * buckets {
-        buckets *= 2;
-    }
-    let bucket_of = |key: &str| {
-        let units = key.encode_utf16().map(u32::from);
-        let hash = units.fold(0_u32, |hash, unit| hash.wrapping_mul(31).wrapping_add(unit));
-        (hash ^ (hash >> 16)) as usize % buckets
-    };
-    let mut entries = Vec::from_iter(map);
-    entries.sort_by_cached_key(|(key, _)| bucket_of(key));
+    let entries = KeyOrder::Fitted.entries(map);
     let texts = entries.iter().map(|(key, value)| format!("{key}={}", text_of(value)));
     format!("{{{}}}", Vec::from_iter(texts).join(", "))
+}
+
+/// Returns a string as JSON. Java writes the digits of an escaped control character in upper case.
+pub fn json_string(text: &str) -> String {
+    let mut json = String::with_capacity(text.len() + 2);
+    json.push('"');
+    for character in text.chars() {
+        match character {
+            '"' | '\\' => json.extend(['\\', character]),
+            '\u{8}' => json += r"\b",
+            '\u{c}' => json += r"\f",
+            '\n' => json += r"\n",
+            '\r' => json += r"\r",
+            '\t' => json += r"\t",
+            ..' ' => json += &format!(r"\u{:04X}", u32::from(character)),
+            _ => json.push(character),
+        }
+    }
+    json.push('"');
+    json
+}
+
+/// The order in which APOC writes the keys of a map. It is that of the buckets of a `HashMap`.
+///
+/// Within a bucket, Java keeps the order in which the keys were added. That order is not known here, so they are sorted.
+#[derive(Clone, Copy)]
+pub enum KeyOrder {
+    /// The table was made for the number of keys, as for a map that Neo4j passes to APOC.
+    Fitted,
+    /// The table has grown from the default size, as for properties and for a map that APOC has copied.
+    Grown,
+}
+
+impl KeyOrder {
+    pub fn entries(self, map: &Map) -> Vec<(&str, &Datum)> {
+        let mut buckets = match self {
+            KeyOrder::Fitted => map.len().next_power_of_two(),
+            KeyOrder::Grown => 16,
+        };
+        while 4 * map.len() > 3 * buckets {
+            buckets *= 2;
+        }
+        let bucket_of = |key: &str| {
+            let units = key.encode_utf16().map(u32::from);
+            let hash = units.fold(0_u32, |hash, unit| hash.wrapping_mul(31).wrapping_add(unit));
+            (hash ^ (hash >> 16)) as usize % buckets
+        };
+        let mut entries = Vec::from_iter(map.iter().map(|(key, value)| (key.as_str(), value)));
+        entries.sort_by_cached_key(|(key, _)| bucket_of(key));
+        entries
+    }
 }
 
 fn path_text(path: &Path) -> String {

@@ -2,7 +2,7 @@
 
 // FUNCTION apoc.convert.fromJsonList(list :: STRING, path = '' :: STRING,
 //   pathOptions = null :: LIST<STRING>) :: LIST<ANY>
-// Parses a JSON array. `path` selects a part of the document, as in `$.items[*].name`. `pathOptions` can have
+// Parses a JSON array. `path` is a [JSONPath](../apoc.md#json), such as `$.items[*].name`. `pathOptions` can have
 // `ALWAYS_RETURN_LIST`, `REQUIRE_PROPERTIES`, `DEFAULT_PATH_LEAF_TO_NULL` and `SUPPRESS_EXCEPTIONS`; the default is
 // the last two. The text may have comments, single quotes, and keys without quotes.
 
@@ -23,7 +23,7 @@ apoc.json.path(node[key], path, pathOptions)
 apoc.convert.fromJsonMap(node[key], path, pathOptions)
 
 // FUNCTION apoc.convert.toJson(value :: ANY) :: STRING
-// Writes a value as JSON, with the keys of maps in sorted order.
+// Writes a value as JSON. The keys of maps have [nearly the order of Neo4j](../apoc.md#json).
 head(COLLECT { CALL kotoba.toJson(value) YIELD json RETURN json })
 
 // FUNCTION apoc.convert.toList(value :: ANY) :: LIST<ANY>
@@ -58,7 +58,8 @@ apoc.coll.toSet(apoc.convert.toList(list))
 // Writes the properties of a node, a relationship or a map as JSON. The keys are sorted.
 CASE WHEN value IS NULL THEN 'null' ELSE
   '{' + apoc.text.join([
-    pair IN apoc.map.sortedProperties(properties(value), ignoreCase) | apoc.convert.toJson(pair[0]) + ':' + apoc.convert.toJson(pair[1])
+    pair IN apoc.map.sortedProperties(properties(value), ignoreCase) |
+    apoc.convert.toJson(pair[0]) + ':' + head(COLLECT { CALL kotoba.toJsonInFittedOrder(pair[1]) YIELD json RETURN json })
   ], ',') + '}'
 END
 
@@ -83,6 +84,9 @@ CALL apoc.load.jsonParams(url, {}, null, path, config) YIELD value RETURN value
 // READ kotoba.toJson(value :: ANY) :: (json :: STRING)
 // Does the work of `apoc.convert.toJson`.
 
+// READ kotoba.toJsonInFittedOrder(value :: ANY) :: (json :: STRING)
+// Writes JSON for `apoc.convert.setJsonProperty` and `apoc.convert.toSortedJsonMap`, which order keys in another way.
+
 // WRITE apoc.convert.setJsonProperty(node :: NODE, key :: STRING, value :: ANY)
 // Stores a value in a property, as JSON.
-SET node[key] = apoc.convert.toJson(value)
+SET node[key] = head(COLLECT { CALL kotoba.toJsonInFittedOrder(value) YIELD json RETURN json })

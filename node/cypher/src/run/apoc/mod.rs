@@ -17,6 +17,7 @@ mod export;
 mod java_format;
 mod java_text;
 mod json;
+mod json_document;
 mod json_path;
 mod lenient_json;
 mod literal;

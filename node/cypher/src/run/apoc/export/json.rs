@@ -1,13 +1,13 @@
 //! `apoc.export.json.*`, and the JSON text that the other formats use for lists, points and entities.
 
 use kotoba_graph::value::Value;
-use serde_json::json;
 
 use super::progress::Progress;
 use super::source::Source;
 use crate::datum::{Datum, Map, Path};
 use crate::error::Result;
 use crate::function::field_of_point;
+use crate::run::apoc::java_text::{KeyOrder, json_string as quoted};
 use crate::run::apoc::literal::list_of;
 use crate::run::apoc::options::Config;
 use crate::run::apoc::subgraph::Element;
@@ -22,7 +22,7 @@ fn property(value: &Datum) -> String {
         (Datum::Null | Datum::Boolean(_) | Datum::Integer(_), _) => text_of(value),
         (Datum::Float(float), _) if float.is_finite() => text_of(value),
         (Datum::List(list), _) => list_of(list.iter().map(property)),
-        (Datum::Map(map), _) => properties(map),
+        (Datum::Map(map), _) => entries(map, KeyOrder::Fitted),
         (_, Some(Value::Bytes(bytes))) => list_of(bytes.iter().map(|byte| byte.cast_signed().to_string())),
         (_, Some(Value::Vector(vector))) => list_of(vector.texts()),
         (_, Some(Value::Point(point))) => {
@@ -48,11 +48,16 @@ pub fn cell(value: &Datum) -> String {
 }
 
 fn properties(map: &Map) -> String {
-    object(map.iter().map(|(key, value)| (key.as_str(), property(value))))
+    entries(map, KeyOrder::Grown)
 }
 
-fn quoted(text: &str) -> String {
-    json!(text).to_string()
+fn entries(map: &Map, order: KeyOrder) -> String {
+    object(
+        order
+            .entries(map)
+            .into_iter()
+            .map(|(key, value)| (key, property(value))),
+    )
 }
 
 fn object<'a>(entries: impl IntoIterator<Item = (&'a str, String)>) -> String {
@@ -102,8 +107,10 @@ impl<'a> Writer<'a> {
             match value {
                 Datum::List(list) => Ok(list_of(self.all(list).await?)),
                 Datum::Map(map) => {
-                    let texts = self.all(map.values().as_slice()).await?;
-                    Ok(object(map.keys().map(String::as_str).zip(texts)))
+                    let entries = KeyOrder::Fitted.entries(map);
+                    let values = Vec::from_iter(entries.iter().map(|(_, value)| (*value).clone()));
+                    let texts = self.all(&values).await?;
+                    Ok(object(entries.iter().map(|(key, _)| *key).zip(texts)))
                 }
                 Datum::Node(_) | Datum::Edge(_) => {
                     let element = Element::read(self.context, value).await?;

@@ -158,10 +158,9 @@
 :try RETURN apoc.json.path($json, "$.l[?(@.f>=true)]") AS v
 :try RETURN apoc.json.path($json, "$.n[0,'a']") AS v
 :try RETURN apoc.json.path($json, "$.n[0:1,2]") AS v
-:try RETURN apoc.json.path($json, "$..*.k") AS v
-:try RETURN apoc.json.path($json, "$..[0].k") AS v
 :try RETURN apoc.json.path($json, "$['a','n'].length()") AS v
-:try RETURN apoc.json.path($json, "$..[?(@.k != 1)].t") AS v
+:try RETURN apoc.json.path($json, "$.a.c..*.inner") AS v
+:try RETURN apoc.json.path($json, "$.a..[?(@.b != 2)].b") AS v
 :try RETURN apoc.json.path($json, "$.q", []) AS v
 :try RETURN apoc.json.path($json, "$.q", ['ALWAYS_RETURN_LIST']) AS v
 :try RETURN apoc.json.path($json, "$.q", ['REQUIRE_PROPERTIES']) AS v

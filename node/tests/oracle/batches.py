@@ -20,7 +20,8 @@ BEGINNINGS = (
     "MATCH (a:N {id: e.a}) UNWIND [e.b, 1] AS other MATCH (b:N {id: other})",
 )
 
-ENDINGS = ("FINISH", "FINISH", "RETURN count(*)", "RETURN e.v, a.p", "RETURN b")
+# A returned value moves barriers. It must not come from the graph, because Neo4j finds false conflicts for such values.
+ENDINGS = ("FINISH", "FINISH", "RETURN count(*)", "RETURN e.v", "RETURN e")
 
 # This share of the written values is read from the graph.
 SHARE_OF_READ_VALUES = 0.12

@@ -7,13 +7,14 @@ use kotoba_proto::ClusterError;
 use kotoba_proto::calls::CallChannel;
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
 use kotoba_proto::v1::{
-    BootstrapRequest, BootstrapResponse, CancelDrainRequest, DrainRequest, FinishUpgradeRequest, MemberProgress,
-    RebalanceRequest, RebalanceResponse, RemoveMemberRequest, ScaleRequest, ScaleResponse, SetRegionsRequest,
-    WhoAmIRequest, WhoAmIResponse,
+    BootstrapRequest, BootstrapResponse, CancelDrainRequest, DrainRequest, FinishUpgradeRequest, GetStatusResponse,
+    MemberProgress, RebalanceRequest, RebalanceResponse, RemoveMemberRequest, ScaleRequest, ScaleResponse,
+    SetRegionsRequest, WhoAmIRequest, WhoAmIResponse,
 };
 use tonic::{Response, Status};
 
-use kotoba_terminal::ClientArgs;
+use crate::rebalance::peer_to_ask;
+use kotoba_terminal::{CliError, ClientArgs};
 
 /// The admin side of one member. Each call is tried once: a person is watching, and can call again.
 pub(super) struct Admin {
@@ -29,6 +30,31 @@ impl Admin {
             deadline: client.deadline(),
             client: AdminServiceClient::new(client.credentials.channel(peer_address)?),
         })
+    }
+
+    /// Connects to the peer address that the user has typed, or else to one that the status lists.
+    ///
+    /// Behind a port-forward, a listed address can belong to another cluster, so the member there has to name the same one.
+    pub(super) async fn of_cluster(
+        typed: Option<&str>,
+        status: &GetStatusResponse,
+        client: &ClientArgs,
+    ) -> Result<Self, CliError> {
+        if let Some(address) = typed {
+            return Ok(Admin::new(address, client)?);
+        }
+        let admin = Admin::new(&peer_to_ask(status)?, client)?;
+        let found = admin.who_am_i().await?.cluster_id;
+        // A process that belongs to no cluster refuses the requests by itself.
+        if !found.is_empty() && found != status.cluster_id {
+            return Err(ClusterError::Refused(format!(
+                "the cluster {} lists the peer address {}, but from this machine that address reaches the cluster {found}: \
+                 run the command where the members' own addresses apply",
+                status.cluster_id, admin.address
+            ))
+            .into());
+        }
+        Ok(admin)
     }
 
     pub(super) async fn who_am_i(&self) -> Result<WhoAmIResponse, ClusterError> {

@@ -6,11 +6,14 @@ use std::time::Duration;
 use clap::Args;
 use futures::future::join_all;
 use kotoba_proto::v1::cluster_service_client::ClusterServiceClient;
-use kotoba_proto::v1::{CheckHealthRequest, CheckHealthResponse, MemberState, MemberStatus};
+use kotoba_proto::v1::{CheckHealthRequest, CheckHealthResponse, GetStatusRequest, MemberState, MemberStatus};
 use serde_json::json;
+use tokio::time::timeout;
 
 use kotoba_terminal::output::Output;
 use kotoba_terminal::{CliError, ClientArgs};
+
+const ANSWER_WITHIN: Duration = Duration::from_secs(1);
 
 /// Check whether the cluster is healthy; the exit code is 1 if it is not
 #[derive(Debug, Args)]
@@ -32,7 +35,7 @@ pub(super) async fn run(
             .all_members()
             .filter(|member| member.state() != MemberState::Removed);
         health.findings.extend(
-            join_all(others.map(|member| warnings_of(member, client)))
+            join_all(others.map(|member| warnings_of(member, &status.cluster_id, client)))
                 .await
                 .into_iter()
                 .flatten()
@@ -44,12 +47,17 @@ pub(super) async fn run(
     print(&health, output)
 }
 
-/// Only a member itself knows that it refuses requests. Behind a forwarded port the others cannot be asked.
-async fn warnings_of(member: &MemberStatus, client: &ClientArgs) -> Option<Vec<String>> {
+/// Only a member itself knows that it refuses requests. Behind a forwarded port the others cannot be asked, and their addresses
+/// can belong to another cluster.
+async fn warnings_of(member: &MemberStatus, cluster_id: &str, client: &ClientArgs) -> Option<Vec<String>> {
     let mut client = ClusterServiceClient::new(client.credentials.channel(&member.client_address).ok()?);
-    let answer = tokio::time::timeout(Duration::from_secs(1), client.check_health(CheckHealthRequest {})).await;
+    let answer = timeout(ANSWER_WITHIN, client.check_health(CheckHealthRequest {})).await;
     let health = answer.ok()?.ok()?.into_inner();
-    health.is_healthy.then_some(health.findings)
+    if !health.is_healthy || health.findings.is_empty() {
+        return None;
+    }
+    let status = timeout(ANSWER_WITHIN, client.get_status(GetStatusRequest {})).await;
+    (status.ok()?.ok()?.into_inner().cluster_id == cluster_id).then_some(health.findings)
 }
 
 fn print(health: &CheckHealthResponse, output: &mut Output<impl Write>) -> Result<(), CliError> {

@@ -43,12 +43,12 @@ pub(super) async fn run(
     let moves = match args.wait {
         true => until_balanced(args.peer.as_deref(), client, output).await?,
         false => {
-            let peer = match &args.peer {
-                Some(peer) => peer.clone(),
-                None => peer_to_ask(&client.connect()?.get_status().await?)?,
+            let admin = match &args.peer {
+                Some(peer) => Admin::new(peer, client)?,
+                None => Admin::of_cluster(None, &client.connect()?.get_status().await?, client).await?,
             };
             let request = RebalanceRequest { dry_run: args.dry_run };
-            Admin::new(&peer, client)?.rebalance(request).await?.moves
+            admin.rebalance(request).await?.moves
         }
     };
     if moves.is_empty() {
@@ -103,9 +103,9 @@ pub(super) async fn until_balanced(
             }
             Next::AwaitMoves => splits_line(&status).unwrap_or_else(|| balance_line(&status)),
             Next::Plan => {
-                let peer = peer.map_or_else(|| peer_to_ask(&status), |peer| Ok(peer.to_owned()))?;
+                let admin = Admin::of_cluster(peer, &status, client).await?;
                 let request = RebalanceRequest { dry_run: false };
-                match Admin::new(&peer, client)?.rebalance(request).await {
+                match admin.rebalance(request).await {
                     Ok(plan) => moves.extend(plan.moves),
                     Err(ClusterError::NoLeader(_) | ClusterError::Transient(_)) => {}
                     Err(error) => return Err(error.into()),

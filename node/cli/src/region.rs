@@ -6,7 +6,7 @@ use clap::{Args, Subcommand};
 use kotoba_proto::v1::{RegionStatus, SetRegionsRequest};
 
 use crate::admin::Admin;
-use crate::rebalance::{peer_to_ask, until_balanced};
+use crate::rebalance::until_balanced;
 use kotoba_terminal::output::{Output, Record};
 use kotoba_terminal::{CliError, ClientArgs};
 
@@ -69,9 +69,9 @@ async fn order(args: OrderArgs, client: &ClientArgs, output: &Output<impl Write>
                 .to_owned(),
         ));
     }
-    let peer = args.peer.clone().map_or_else(|| peer_to_ask(&status), Ok)?;
+    let admin = Admin::of_cluster(args.peer.as_deref(), &status, client).await?;
     let request = SetRegionsRequest { order: args.regions };
-    Admin::new(&peer, client)?.set_regions(request).await?;
+    admin.set_regions(request).await?;
     if args.wait {
         until_balanced(args.peer.as_deref(), client, output).await?;
     }

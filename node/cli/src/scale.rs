@@ -8,7 +8,7 @@ use kotoba_proto::v1::scale_request::{Automatic, PartitionCount, ReplicationFact
 use kotoba_state::placement::MAX_PARTITIONS;
 
 use crate::admin::Admin;
-use crate::rebalance::{peer_to_ask, until_balanced};
+use crate::rebalance::until_balanced;
 use kotoba_terminal::output::{Output, Record, confirm};
 use kotoba_terminal::{CliError, ClientArgs};
 
@@ -71,12 +71,12 @@ pub(super) async fn run(args: ScaleArgs, client: &ClientArgs, output: &mut Outpu
     {
         confirm_lowering(before, factor)?;
     }
-    let peer = args.peer.clone().map_or_else(|| peer_to_ask(&status), Ok)?;
+    let admin = Admin::of_cluster(args.peer.as_deref(), &status, client).await?;
     let request = ScaleRequest {
         replication_factor: args.replication_factor,
         partition_count: args.partitions,
     };
-    let answer = Admin::new(&peer, client)?.scale(request).await?;
+    let answer = admin.scale(request).await?;
     if args.wait {
         until_balanced(args.peer.as_deref(), client, output).await?;
     }

@@ -10,7 +10,6 @@ use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
 use crate::admin::Admin;
-use crate::rebalance::peer_to_ask;
 use kotoba_terminal::output::Output;
 use kotoba_terminal::{CliError, ClientArgs};
 
@@ -43,8 +42,8 @@ pub(super) async fn run(
     let mut status = cluster.get_status().await?;
     if let UpgradeCommand::Finish { peer } = command {
         upgrade_of(&status)?;
-        let peer = peer.map_or_else(|| peer_to_ask(&status), Ok)?;
-        Admin::new(&peer, client)?.finish_upgrade().await?;
+        let admin = Admin::of_cluster(peer.as_deref(), &status, client).await?;
+        admin.finish_upgrade().await?;
         let deadline = Instant::now() + client.deadline();
         while status
             .upgrade

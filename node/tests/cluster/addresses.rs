@@ -79,10 +79,13 @@ fn the_shell_uses_no_derived_address_that_belongs_to_another_cluster() {
         let stranger = start("stranger", Ports::free(), &derived.to_string());
         found(std::slice::from_ref(&stranger), &["--cluster-id", "other"]).await;
         let own_bolt = SocketAddr::new(ports.client.ip(), ports.client.port() - 14);
-        let members = vec![
-            start("first", ports, "off"),
-            start("second", Ports::free(), &own_bolt.to_string()),
-        ];
+        let first = start("first", ports, "off");
+        until("a refusal by the member that has no cluster yet", || async {
+            let output = first.ask(&["shell"]);
+            ensure(output.contains("bootstrap"), || output)
+        })
+        .await;
+        let members = vec![first, start("second", Ports::free(), &own_bolt.to_string())];
         let mut members = Member::found_together(members).await;
 
         let script = folder.path().join("script.cypher");
@@ -103,5 +106,23 @@ fn the_shell_uses_no_derived_address_that_belongs_to_another_cluster() {
         let said = members[0].ask(&["query", "--file", script.to_str().unwrap()]);
         assert!(said.contains("belongs to cluster other"), "{said}");
         assert_eq!(Bolt::connect(derived).query(count), "0");
+    });
+}
+
+#[test]
+fn an_administrative_command_uses_no_listed_address_that_belongs_to_another_cluster() {
+    run(async {
+        let folder = tempfile::tempdir().unwrap();
+        let stranger = Member::founded_as("other", &folder.path().join("stranger")).await;
+        let advertised = format!("[advertise]\npeer = \"{}\"\n", stranger.ports.peer);
+        let member = Member::founded(&folder.path().join("member"), &advertised).await;
+        for command in [
+            &["rebalance"][..],
+            &["scale", "--partitions", "32"],
+            &["member", "drain", "1"],
+        ] {
+            let said = member.ask(command);
+            assert!(said.contains("reaches the cluster other"), "{command:?}: {said}");
+        }
     });
 }

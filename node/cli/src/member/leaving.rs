@@ -11,7 +11,6 @@ use tokio::time::sleep;
 
 use super::LeavingArgs;
 use crate::admin::Admin;
-use crate::rebalance::peer_to_ask;
 use kotoba_terminal::output::{Output, Record};
 use kotoba_terminal::progress::Bar;
 use kotoba_terminal::{CliError, ClientArgs};
@@ -95,8 +94,7 @@ impl Request {
 
 /// Asked anew each time: the leader may be the one that goes.
 async fn admin(cluster: &KotobaCluster, client: &ClientArgs) -> Result<Admin, CliError> {
-    let peer = peer_to_ask(&cluster.get_status().await?)?;
-    Ok(Admin::new(&peer, client)?)
+    Admin::of_cluster(None, &cluster.get_status().await?, client).await
 }
 
 fn is_final(error: &CliError) -> bool {

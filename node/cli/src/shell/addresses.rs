@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use futures::future::join_all;
+use kotoba_proto::ClusterError;
 use kotoba_proto::v1::cluster_service_client::ClusterServiceClient;
 use kotoba_proto::v1::{GetStatusRequest, GetStatusResponse, MemberStatus};
 use kotoba_terminal::bolt::Server;
@@ -30,29 +31,50 @@ pub async fn find(typed: &[String], client: &ClientArgs) -> Result<Destination, 
         });
     }
     let dialled = Vec::from_iter(client.cluster.split(',').map(str::trim));
-    let statuses = join_all(dialled.iter().map(|address| ask(address, client))).await;
+    let answers = join_all(dialled.iter().map(|address| ask(address, client))).await;
     let mut addresses = Vec::new();
-    for (dialled, status) in dialled.into_iter().zip(&statuses) {
+    let mut cluster_id = None;
+    let mut refusal = None;
+    for (dialled, answer) in dialled.into_iter().zip(answers) {
+        let status = match answer {
+            Ok(status) => status,
+            Err(error) => {
+                refusal = Some(error);
+                continue;
+            }
+        };
         for address in candidates(bare(dialled), status.as_ref()) {
             if !addresses.contains(&address) {
                 addresses.push(address);
             }
         }
+        cluster_id = cluster_id.or(status.map(|status| status.cluster_id));
+    }
+    // A member exists, but nothing tells which servers belong to its cluster.
+    if let Some(refusal) = refusal.filter(|_| cluster_id.is_none()) {
+        return Err(refusal.into());
     }
     if addresses.is_empty() {
         return Err(CliError::Usage("name the Bolt port with --bolt HOST:PORT".to_owned()));
     }
     let server = Server {
         is_kotoba: true,
-        cluster_id: statuses.into_iter().flatten().map(|status| status.cluster_id).next(),
+        cluster_id,
     };
     Ok(Destination { addresses, server })
 }
 
-async fn ask(address: &str, client: &ClientArgs) -> Option<GetStatusResponse> {
-    let mut service = ClusterServiceClient::new(client.credentials.channel(address).ok()?);
-    let answer = tokio::time::timeout(ASK_WITHIN, service.get_status(GetStatusRequest {})).await;
-    Some(answer.ok()?.ok()?.into_inner())
+/// Returns none if the client port cannot be reached. That is the case if only the Bolt port is forwarded.
+async fn ask(address: &str, client: &ClientArgs) -> Result<Option<GetStatusResponse>, ClusterError> {
+    let mut service = ClusterServiceClient::new(client.credentials.channel(address)?);
+    let Ok(answer) = tokio::time::timeout(ASK_WITHIN, service.get_status(GetStatusRequest {})).await else {
+        return Ok(None);
+    };
+    match answer.map_err(|status| ClusterError::from_status(&status, address)) {
+        Ok(status) => Ok(Some(status.into_inner())),
+        Err(error) if error.is_unreachable() => Ok(None),
+        Err(error) => Err(error),
+    }
 }
 
 /// Returns the Bolt addresses at which the cluster of one member may answer, the most likely first.

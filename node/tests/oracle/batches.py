@@ -151,7 +151,11 @@ class Clauses:
         if self.has_apoc:
             kinds += [self.call_that_yields_a_node, self.other_call]
         clauses = [self.random.choice(kinds)() for _ in range(self.random.randint(2, 5))]
-        return " ".join([self.random.choice(BEGINNINGS), *clauses, self.write(), self.random.choice(ENDINGS)])
+        text = " ".join([self.random.choice(BEGINNINGS), *clauses, self.write()])
+        ending = self.random.choice(ENDINGS)
+        # Between a condition and a procedure, Neo4j's estimates decide where the barrier for a returned value stands.
+        has_estimated_barrier = "WHERE" in text and "CALL apoc." in text
+        return f"{text} {'FINISH' if has_estimated_barrier else ending}"
 
 
 def event(random: Random, number: int) -> dict[str, int]:

@@ -5,12 +5,14 @@ import logging
 import sys
 from pathlib import Path
 
-from batches import random_case
+import batches
+import date_patterns
 from database import GRAPH, connect
 from files import Answer, Difference, read_cases, read_differences, read_recording, write_recording
 
 HERE = Path(__file__).resolve().parent
 RANDOM_BATCHES = 1000
+RANDOM_DATES = 2000
 
 
 def record(address: str, files: list[Path]) -> list[str]:
@@ -18,6 +20,15 @@ def record(address: str, files: list[Path]) -> list[str]:
         for file in files:
             write_recording(file, [database.run_case(case) for case in read_cases(file)])
     return []
+
+
+def write_random_cases(address: str, file: Path) -> None:
+    """Writes batches of events, and dates with patterns. Neo4j 5.26 has APOC, and Neo4j 2026.08 has its own date functions."""
+    with connect(address) as database:
+        has_apoc = database.has_apoc()
+    dates = date_patterns.random_case if has_apoc else date_patterns.random_case_2026
+    cases = [batches.random_case(RANDOM_BATCHES, has_apoc), dates(RANDOM_DATES)]
+    file.write_text("\n\n".join("\n".join(case) for case in cases) + "\n", encoding="utf-8")
 
 
 def check(address: str, files: list[Path], known: list[Difference]) -> list[str]:
@@ -49,7 +60,7 @@ def check(address: str, files: list[Path], known: list[Difference]) -> list[str]
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("command", choices=["record", "record-batches", "check", "verify"])
+    parser.add_argument("command", choices=["record", "record-random", "check", "verify"])
     parser.add_argument("address", help="the Bolt address of an empty database, as HOST:PORT")
     parser.add_argument("files", nargs="*", type=Path, help="case files or folders; the default is cases/")
     arguments = parser.parse_args()
@@ -58,12 +69,10 @@ def main() -> int:
     files = [file for path in paths for file in (sorted(path.glob("*.cypher")) if path.is_dir() else [path])]
     if arguments.command == "record":
         failures = record(arguments.address, files)
-    elif arguments.command == "record-batches":
+    elif arguments.command == "record-random":
         if len(arguments.files) != 1:
-            parser.error("record-batches needs the name of one file, which it overwrites")
-        with connect(arguments.address) as database:
-            has_apoc = database.has_apoc()
-        files[0].write_text("\n".join(random_case(RANDOM_BATCHES, has_apoc)) + "\n", encoding="utf-8")
+            parser.error("record-random needs the name of one file, which it overwrites")
+        write_random_cases(arguments.address, files[0])
         failures = record(arguments.address, files)
     elif arguments.command == "verify":
         failures = check(arguments.address, files, [])

@@ -225,6 +225,7 @@ impl<'a> Binder<'a> {
         for (input, argument) in builtin.inputs.iter().zip(arguments) {
             let (column, known) = (self.column(), Type::of(input.kinds));
             self.column_facts.of_bodies.insert(column);
+            self.column_facts.arguments.insert(column);
             variables.insert(input.name.as_str(), Variable { column, known });
             values.push((column, argument));
         }

@@ -63,6 +63,8 @@ pub struct ColumnFacts {
     kinds: BTreeMap<Column, Kinds>,
     /// The columns that belong to the bodies of built-in procedures and functions.
     pub of_bodies: Columns,
+    /// Those of them that hold the arguments of a procedure.
+    pub arguments: Columns,
     /// The columns whose values come from parameters or files, and so contain no nodes and no relationships.
     pub plain: Columns,
     /// The columns that hold a line of `LOAD CSV`.
@@ -100,11 +102,11 @@ impl ColumnFacts {
 }
 
 impl Footprint {
-    pub fn of(operator: &Operator, facts: &ColumnFacts) -> Self {
+    pub fn of<'a>(operator: &'a Operator, facts: &'a ColumnFacts) -> Self {
         let mut survey = Survey {
             facts,
             footprint: Footprint::default(),
-            constants: BTreeMap::new(),
+            arguments: BTreeMap::new(),
             new_entities: Columns::new(),
         };
         survey.operator(operator);
@@ -133,13 +135,13 @@ impl Footprint {
 struct Survey<'a> {
     facts: &'a ColumnFacts,
     footprint: Footprint,
-    /// The columns that hold a constant, such as an argument of a procedure.
-    constants: BTreeMap<Column, Datum>,
+    /// The values of the arguments of built-in procedures.
+    arguments: BTreeMap<Column, &'a Expr>,
     /// The entities that a procedure creates. Nothing else can have read or written them when it sets their properties.
     new_entities: Columns,
 }
 
-impl Survey<'_> {
+impl<'a> Survey<'a> {
     fn note(&mut self, access: Access, name: Option<&str>, is_apparent: bool) {
         let entry = (access, name.map(str::to_owned));
         if is_apparent {
@@ -180,26 +182,43 @@ impl Survey<'_> {
         }
     }
 
-    fn constant<'e>(&'e self, expr: &'e Expr) -> Option<&'e Datum> {
+    /// Returns the expressions from which a value comes. The value is one of them, or has some of their elements.
+    fn sources(&self, expr: &'a Expr) -> Vec<&'a Expr> {
         match expr {
-            Expr::Constant(constant) => Some(constant),
-            Expr::Column(column) => self.constants.get(column),
-            _ => None,
+            Expr::Column(column) if let Some(argument) = self.arguments.get(column) => self.sources(argument),
+            Expr::Coalesce(all) | Expr::List(all) => all.iter().flat_map(|one| self.sources(one)).collect(),
+            Expr::Comprehension(over, None) => self.sources(&over.list),
+            other => vec![other],
         }
     }
 
-    fn constant_name(&self, expr: &Expr) -> Option<String> {
-        self.constant(expr)?.as_str().map(str::to_owned)
+    /// Returns the names that a string or a list of strings can have. `None` stands for any name.
+    fn names(&self, expr: &'a Expr) -> Vec<Option<&'a str>> {
+        let names_of = |source: &'a Expr| match source {
+            Expr::Constant(constant) => {
+                Vec::from_iter(constant.as_elements().iter().filter_map(Datum::as_str).map(Some))
+            }
+            _ => vec![None],
+        };
+        self.sources(expr).into_iter().flat_map(names_of).collect()
     }
 
-    fn operator(&mut self, operator: &Operator) {
+    /// Returns the keys that a map can have. `None` stands for any key.
+    fn keys(&self, map: &'a Expr) -> Vec<Option<&'a str>> {
+        let keys_of = |source: &'a Expr| match source {
+            Expr::Map(entries) => Vec::from_iter(entries.iter().map(|(key, _)| Some(key.as_str()))),
+            Expr::Constant(Datum::Null) => Vec::new(),
+            _ => vec![None],
+        };
+        self.sources(map).into_iter().flat_map(keys_of).collect()
+    }
+
+    fn operator(&mut self, operator: &'a Operator) {
         match operator {
             Operator::Project(values) => {
                 for (column, value) in values {
-                    if let Expr::Constant(constant) = value
-                        && !self.is_apparent(*column)
-                    {
-                        self.constants.insert(*column, constant.clone());
+                    if self.facts.arguments.contains(column) {
+                        self.arguments.insert(*column, value);
                     }
                 }
             }
@@ -215,9 +234,9 @@ impl Survey<'_> {
     }
 
     /// Notes the accesses of a procedure that is written in Rust.
-    fn call(&mut self, builtin: &Builtin, arguments: &[Expr]) {
-        let second = arguments.get(1).and_then(|name| self.constant_name(name));
-        let (accesses, name): (&[Access], _) = match builtin.name {
+    fn call(&mut self, builtin: &Builtin, arguments: &'a [Expr]) {
+        let second = arguments.get(1).map(|name| self.names(name)).unwrap_or_default();
+        let (accesses, names): (&[Access], _) = match builtin.name {
             "apoc.lock.all" | "apoc.lock.nodes" | "apoc.lock.rels" => return,
             "apoc.create.relationship" => (&[Access::CreateEdge], second),
             "db.create.setNodeVectorProperty" => (&[Access::WriteNodeKey], second),
@@ -225,20 +244,22 @@ impl Survey<'_> {
             name if name.starts_with("apoc.atomic.") && name != "apoc.atomic.update" => {
                 (&[Access::WriteNodeKey, Access::WriteEdgeKey], second)
             }
-            "kotoba.candidates" | "db.index.vector.queryNodes" | "db.index.fulltext.queryNodes" => (&NODE_READS, None),
+            "kotoba.candidates" | "db.index.vector.queryNodes" | "db.index.fulltext.queryNodes" => {
+                (&NODE_READS, vec![None])
+            }
             "kotoba.searchVectors" if matches!(arguments[4], Expr::Constant(Datum::Boolean(false))) => {
-                (&NODE_READS, None)
+                (&NODE_READS, vec![None])
             }
             // An algorithm reads a projection instead of the graph.
             _ if builtin.is_job() && builtin.mode == Mode::Read => return,
             _ => match builtin.mode {
                 Mode::Function | Mode::Aggregate | Mode::Default | Mode::Dbms | Mode::Schema => return,
-                Mode::Read => (&[NODE_READS.as_slice(), &EDGE_READS].concat(), None),
-                Mode::Write => (&[NODE_READS.as_slice(), &EDGE_READS, &WRITES].concat(), None),
+                Mode::Read => (&[NODE_READS.as_slice(), &EDGE_READS].concat(), vec![None]),
+                Mode::Write => (&[NODE_READS.as_slice(), &EDGE_READS, &WRITES].concat(), vec![None]),
             },
         };
         for access in accesses {
-            self.note(*access, name.as_deref(), false);
+            names.iter().for_each(|name| self.note(*access, *name, false));
         }
     }
 
@@ -265,7 +286,7 @@ impl Survey<'_> {
         }
     }
 
-    fn update(&mut self, update: &Update) {
+    fn update(&mut self, update: &'a Update) {
         match update {
             Update::Create(creations) => creations.iter().for_each(|creation| self.creation(creation)),
             Update::Set(assignments) => assignments.iter().for_each(|assignment| self.assignment(assignment)),
@@ -293,7 +314,7 @@ impl Survey<'_> {
         }
     }
 
-    fn creation(&mut self, creation: &Creation) {
+    fn creation(&mut self, creation: &'a Creation) {
         match creation {
             Creation::Node {
                 column,
@@ -305,8 +326,8 @@ impl Survey<'_> {
                 for label in labels.iter().map(String::as_str).chain([NO_LABEL]) {
                     self.note(Access::CreateNode, Some(label), is_apparent);
                 }
-                if !dynamic_labels.is_empty() {
-                    self.note(Access::CreateNode, None, is_apparent);
+                for label in Vec::from_iter(dynamic_labels.iter().flat_map(|labels| self.names(labels))) {
+                    self.note(Access::CreateNode, label, is_apparent);
                 }
                 self.new_entities.extend((!is_apparent).then_some(*column));
             }
@@ -323,47 +344,56 @@ impl Survey<'_> {
         }
     }
 
-    fn assignment(&mut self, assignment: &Assignment) {
+    fn assignment(&mut self, assignment: &'a Assignment) {
         let target = &assignment.target;
         let is_new = target
             .as_column()
             .is_some_and(|column| self.new_entities.contains(&column));
-        match &assignment.change {
-            Change::Labels { .. } if is_new => self.note(Access::CreateNode, None, false),
-            Change::Entries(_) | Change::Properties { .. } if is_new => {}
-            Change::Entries(entries) => {
-                for (key, _) in entries {
-                    self.write_key(target, self.constant_name(key).as_deref());
-                }
-            }
-            Change::Properties {
-                values: Expr::Map(entries),
-                replaces: false,
-            } => entries.iter().for_each(|(key, _)| self.write_key(target, Some(key))),
-            Change::Properties { values, .. } => {
-                self.write_key(target, None);
-                // `SET n = other` reads all properties of the other entity.
-                if !self.facts.kinds_of(values).meets(Kinds::MAP) {
-                    self.read_key(values, None);
-                }
+        let keys = match &assignment.change {
+            Change::Entries(entries) => entries.iter().flat_map(|(key, _)| self.names(key)).collect(),
+            Change::Properties { values, replaces } => {
+                self.copy_of_properties(values);
+                if *replaces { vec![None] } else { self.keys(values) }
             }
             Change::Labels { labels, adds } => {
-                let access = if *adds { Access::AddLabel } else { Access::RemoveLabel };
-                for label in labels {
-                    let name = self.constant_name(label);
-                    self.note(access, name.as_deref(), self.has_apparent_subject(target));
+                let access = match (is_new, adds) {
+                    (true, _) => Access::CreateNode,
+                    (false, true) => Access::AddLabel,
+                    (false, false) => Access::RemoveLabel,
+                };
+                for label in Vec::from_iter(labels.iter().flat_map(|label| self.names(label))) {
+                    self.note(access, label, self.has_apparent_subject(target));
+                }
+                return;
+            }
+        };
+        if !is_new {
+            keys.into_iter().for_each(|key| self.write_key(target, key));
+        }
+    }
+
+    /// `SET n = other` reads all properties of the other entity.
+    fn copy_of_properties(&mut self, values: &'a Expr) {
+        let is_apparent = self.has_apparent_subject(values);
+        for source in self.sources(values) {
+            let kinds = self.facts.kinds_of(source);
+            for (access, kind) in [(Access::ReadNodeKey, Kinds::NODE), (Access::ReadEdgeKey, Kinds::EDGE)] {
+                if kinds == kind {
+                    self.note(access, None, is_apparent);
                 }
             }
         }
     }
 
-    fn expression(&mut self, expr: &Expr) {
+    fn expression(&mut self, expr: &'a Expr) {
         match expr {
             Expr::Property(subject, key) => self.read_key(subject, Some(key)),
             Expr::Index(operands) => {
                 let [subject, index] = &**operands;
                 if self.facts.kinds_of(index).meets(Kinds::STRING) {
-                    self.read_key(subject, self.constant_name(index).as_deref());
+                    self.names(index)
+                        .into_iter()
+                        .for_each(|key| self.read_key(subject, key));
                 }
             }
             Expr::MapProjection(subject, takes_all, entries) => {

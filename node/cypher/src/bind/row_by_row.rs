@@ -15,7 +15,7 @@ use super::Binder;
 use super::conflicts::{DEPENDENCIES, History, OVERWRITES, Span};
 use super::footprint::{Access, Footprint};
 use crate::datum::Kinds;
-use crate::plan::{Operator, Source, Update};
+use crate::plan::{Analysis, Expr, Operator, Source, Update};
 
 /// Returns an operator that only waits for all rows.
 pub fn barrier() -> Operator {
@@ -24,10 +24,11 @@ pub fn barrier() -> Operator {
 
 impl Binder<'_> {
     /// `result` has the possible types of the values that the operators return to the client.
-    pub(super) fn with_writes_row_by_row(&self, operators: Vec<Operator>, result: Kinds) -> Vec<Operator> {
+    pub(super) fn with_writes_row_by_row(&mut self, operators: Vec<Operator>, result: Kinds) -> Vec<Operator> {
         if !operators.iter().any(is_update) {
             return operators;
         }
+        let operators = self.with_inputs_of_aggregations(operators);
         let mut ranges = self.conflicting_ranges(&operators, result).into_iter().peekable();
         let mut finished = Vec::new();
         let mut inside = Vec::new();
@@ -44,6 +45,33 @@ impl Binder<'_> {
         finished
     }
 
+    /// Moves the keys and arguments of an aggregation into a projection before it, if they read the graph after a write.
+    /// Neo4j computes them for each row when it arrives, so they are not behind the barrier of the aggregation.
+    fn with_inputs_of_aggregations(&mut self, operators: Vec<Operator>) -> Vec<Operator> {
+        let mut finished = Vec::new();
+        let mut follows_write = false;
+        for mut operator in operators {
+            follows_write |= is_update(&operator);
+            let reads_graph = |operator| !Footprint::of(operator, &self.column_facts).real.is_empty();
+            if follows_write
+                && matches!(operator, Operator::Aggregate(_))
+                && reads_graph(&operator)
+                && let Operator::Aggregate(grouping) = &mut operator
+            {
+                let keys = grouping.keys.iter_mut().map(|(_, key)| key);
+                let arguments = grouping.aggregates.iter_mut().flat_map(|own| &mut own.arguments);
+                let mut values = Vec::new();
+                for input in keys.chain(arguments).filter(|input| input.as_column().is_none()) {
+                    let column = self.column();
+                    values.push((column, mem::replace(input, Expr::Column(column))));
+                }
+                finished.push(Operator::Project(values));
+            }
+            finished.push(operator);
+        }
+        finished
+    }
+
     /// Returns the disjoint ranges of operators that have to run row by row, in ascending order.
     fn conflicting_ranges(&self, operators: &[Operator], result: Kinds) -> Vec<Range<usize>> {
         let mut footprints = Vec::from_iter(operators.iter().map(|operator| self.footprint_of(operator)));
@@ -51,25 +79,23 @@ impl Binder<'_> {
             last.add_result(result);
         }
         let barriers = self.barriers(operators, &footprints);
+        let opening = opening_reads(operators);
+        let patterns = patterns(operators, |position| {
+            position == opening || barriers.contains(&position)
+        });
         let mut ranges: Vec<Range<usize>> = Vec::new();
         let mut history = History::default();
-        for (position, Footprint { real, .. }) in footprints.iter().enumerate().skip(opening_reads(operators)) {
+        for (position, Footprint { real, .. }) in footprints.iter().enumerate().skip(opening) {
             if barriers.contains(&position) {
                 history = History::default();
             }
             let conflicts = [DEPENDENCIES, OVERWRITES].map(|pairs| history.conflicting(real, pairs));
-            if let Some(mut start) = conflicts.into_iter().flatten().map(|span| span.first).min() {
+            if let Some(first) = conflicts.into_iter().flatten().map(|span| span.first).min() {
+                let mut start = patterns[first].start;
                 while let Some(overlapping) = ranges.pop_if(|range| range.end > start) {
                     start = start.min(overlapping.start);
                 }
-                ranges.push(start..position + 1);
-            } else if let Some(range) = ranges.last_mut().filter(|range| range.end == position)
-                && matches!(operators[position], Operator::Filter(_))
-                && is_match(&operators[position - 1])
-                && !barriers.contains(&position)
-            {
-                // An index may answer this condition, if it stays beside its pattern.
-                range.end += 1;
+                ranges.push(start..patterns[position].end);
             }
             history.add(position, real);
         }
@@ -97,6 +123,10 @@ impl Binder<'_> {
             if needs_all_rows(&operators[position]) || apparent.contains(&(Access::DeleteNode, None)) {
                 barriers.extend([position, position + 1]);
                 history = History::default();
+                continue;
+            }
+            if is_projected_after_sort(&operators[position..]) {
+                barriers.insert(position);
                 continue;
             }
             if let Some(Span { last, .. }) = history.conflicting(apparent, DEPENDENCIES) {
@@ -151,24 +181,55 @@ fn opening_reads(operators: &[Operator]) -> usize {
     end.max(limit.map_or(0, |position| position + 1))
 }
 
+/// Returns for each operator the range of operators that are planned together with it.
+///
+/// These are consecutive patterns with their conditions, and the projections between them. If they were separated, an index
+/// could no longer answer a later condition.
+fn patterns(operators: &[Operator], begins_anew: impl Fn(usize) -> bool) -> Vec<Range<usize>> {
+    let mut ranges = Vec::new();
+    while ranges.len() < operators.len() {
+        let start = ranges.len();
+        let mut end = start + 1;
+        let later = operators.iter().enumerate().skip(end);
+        for (position, operator) in
+            later.take_while(|(position, _)| is_match(&operators[start]) && !begins_anew(*position))
+        {
+            match operator {
+                Operator::Filter(_) | Operator::Expand(Source::Match(_)) => end = position + 1,
+                Operator::Project(_) => {}
+                _ => break,
+            }
+        }
+        ranges.resize(end, start..end);
+    }
+    ranges
+}
+
 /// Divides operators into the steps of [`Update::RowByRow`].
 fn into_steps(operators: Vec<Operator>) -> Vec<Vec<Operator>> {
+    let patterns = patterns(&operators, |_| false);
+    let has_limit = operators.iter().any(|operator| matches!(operator, Operator::Limit(_)));
     let mut steps: Vec<Vec<Operator>> = Vec::new();
     let mut is_open = false;
-    let mut is_in_pattern = false;
-    for operator in operators {
+    for (position, operator) in operators.into_iter().enumerate() {
         let remembers_rows = matches!(operator, Operator::Distinct(_) | Operator::Skip(_) | Operator::Limit(_));
-        // Consecutive patterns and their conditions form one step, so that they are planned together.
-        let continues_pattern = is_in_pattern && (is_match(&operator) || matches!(operator, Operator::Filter(_)));
+        let continues_pattern = patterns[position].start < position;
         let joins_step = continues_pattern || is_open && !remembers_rows;
-        is_in_pattern = continues_pattern || is_match(&operator);
-        is_open = !remembers_rows && !is_in_pattern && !can_multiply_rows(&operator);
+        // A limit that is reached stops the reading steps before it, whereas the writing ones go on.
+        let ends_writing = has_limit && is_update(&operator);
+        is_open = !(remembers_rows || continues_pattern || ends_writing || can_multiply_rows(&operator));
         match steps.last_mut() {
             Some(step) if joins_step => step.push(operator),
             _ => steps.push(vec![operator]),
         }
     }
     steps
+}
+
+/// Returns whether the operators begin with a projection that the following sort does not need. Neo4j sorts first then.
+fn is_projected_after_sort(operators: &[Operator]) -> bool {
+    matches!(operators, [project @ Operator::Project(_), sort @ Operator::Sort { .. }, ..]
+        if project.fills().is_disjoint(&sort.needs()))
 }
 
 fn row_by_row(steps: Vec<Vec<Operator>>) -> Operator {

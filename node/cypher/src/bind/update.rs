@@ -321,10 +321,11 @@ impl<'a> Binder<'a> {
             this.scope.insert(&name.text, Variable { column, known });
             this.clauses(body, Purpose::Call, true)
         })?;
+        let body = self.with_writes_row_by_row(body, Kinds::NONE);
         Ok(Update::Subquery {
             operators: vec![
                 Operator::Expand(Source::Unwind(column, list)),
-                subquery(self.with_writes_row_by_row(body, Kinds::NONE), false, true),
+                subquery(body, false, true),
             ],
             returns: false,
             is_counted: true,

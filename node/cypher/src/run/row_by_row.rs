@@ -43,8 +43,9 @@ pub async fn run(context: &Context, steps: &[Vec<Operator>], rows: Vec<Row>) -> 
         for row in batch {
             let mut next = Some((0, row));
             while let Some((position, row)) = next {
+                let wanted = rows_wanted(context, &mut running[position..]).await?;
                 match running.get_mut(position) {
-                    Some(step) => step.take(context, row).await?,
+                    Some(step) => step.take(context, row, wanted).await?,
                     None => {
                         charge.add(bytes_of(std::slice::from_ref(&row)))?;
                         output.push(row);
@@ -56,6 +57,22 @@ pub async fn run(context: &Context, steps: &[Vec<Operator>], rows: Vec<Row>) -> 
             }
         }
     }
+}
+
+/// Returns how many results of the first step a later `LIMIT` can still use.
+async fn rows_wanted(context: &Context, steps: &mut [Step<'_>]) -> Result<usize> {
+    let mut keeps_rows = true;
+    for step in steps.iter_mut().skip(1).take_while(|step| !step.writes()) {
+        if let State::Limit(count, left) = &mut step.state {
+            counted_off(context, count, left, 0).await?;
+            return Ok(left.filter(|left| keeps_rows || *left == 0).unwrap_or(usize::MAX));
+        }
+        keeps_rows &= step
+            .operators
+            .iter()
+            .all(|operator| matches!(operator, Operator::Project(_)));
+    }
+    Ok(usize::MAX)
 }
 
 impl<'a> Step<'a> {
@@ -74,13 +91,31 @@ impl<'a> Step<'a> {
         }
     }
 
-    /// Computes all results of one row.
-    async fn take(&mut self, context: &'a Context, row: Row) -> Result<()> {
+    fn writes(&self) -> bool {
+        self.operators
+            .iter()
+            .any(|operator| matches!(operator, Operator::Update { .. }))
+    }
+
+    /// Computes the results of one row. It stops when it has as many as are wanted.
+    async fn take(&mut self, context: &'a Context, row: Row, wanted: usize) -> Result<()> {
+        if wanted == 0 && !self.writes() {
+            return Ok(());
+        }
         let passes = match &mut self.state {
             State::Nothing => {
                 self.charge.set(0)?;
-                let pipeline = Pipeline::new(context, self.operators, &row);
-                self.pending = pipeline.collect(&mut self.charge).await?.into_iter();
+                let mut pipeline = Pipeline::new(context, self.operators, &row);
+                let mut results = Vec::new();
+                while let Some(batch) = pipeline.next().await? {
+                    let rows = Vec::from_iter(batch.rows());
+                    self.charge.add(bytes_of(&rows))?;
+                    results.extend(rows);
+                    if results.len() >= wanted {
+                        break;
+                    }
+                }
+                self.pending = results.into_iter();
                 return Ok(());
             }
             State::Distinct(distinct) => {

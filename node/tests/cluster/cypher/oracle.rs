@@ -56,7 +56,7 @@ fn random_statements_give_the_answers_of_neo4j_2026() {
     fs::write(&cases, random_cases(random_pair_of_cypher_25)).unwrap();
     oracle("record", neo4j.bolt, Some(&cases));
     let batches = directory.path().join("batches.cypher");
-    oracle("record-batches", neo4j.bolt, Some(&batches));
+    oracle("record-random", neo4j.bolt, Some(&batches));
     check_exported_script(neo4j.bolt);
     drop(neo4j);
     check_on_a_new_cluster(Some(&cases));
@@ -74,7 +74,7 @@ fn random_statements_give_the_answers_of_neo4j_5() {
     fs::write(&cases, random_cases(random_pair)).unwrap();
     oracle("record", neo4j.bolt, Some(&cases));
     let batches = directory.path().join("batches.cypher");
-    oracle("record-batches", neo4j.bolt, Some(&batches));
+    oracle("record-random", neo4j.bolt, Some(&batches));
     drop(neo4j);
     check_on_a_new_cluster(Some(&cases));
     check_on_a_new_cluster(Some(&batches));

@@ -94,3 +94,14 @@ UNWIND [1, 2, 3] AS k CREATE (:V {k: k})
 UNWIND [1, 2, 3] AS k CREATE (:V {k: k})
 :try UNWIND [{k: 1, props: {state: 'given'}}, {k: 1, props: {}}] AS r MATCH (x:V {k: r.k}) SET x.state = 'new' SET x += r.props
 :try UNWIND [{a: 1, b: 2, p: 1}, {a: 2, b: 3, p: 2}] AS r MATCH (x:V {k: r.a}), (y:V {k: r.b}) SET x.p = r.p SET y.p = -r.p
+
+// An aggregation and the arguments of a procedure read each row when it arrives. A projection waits for its sort.
+CREATE (:P {id: 1, c: 0})
+:try UNWIND [1, 2, 3] AS i MATCH (n:P {id: 1}) CREATE (n)-[:R]->(:X) WITH collect(apoc.node.degree(n)) AS l CREATE (:L {l: l})
+:try UNWIND [1, 2, 3] AS i MATCH (n:P {id: 1}) CALL apoc.atomic.add(n, 'c', 1) YIELD newValue WITH n.c AS c, collect(i) AS l CREATE (:L {c: c, l: l})
+:try UNWIND [1, 2, 3] AS i MATCH (n:P {id: 1}) CALL apoc.atomic.add(n, 'c', 1) YIELD newValue CALL apoc.create.node(['L'], n) YIELD node FINISH
+:try MATCH (n:P {id: 1}) UNWIND [1, 2, 3] AS i CALL apoc.atomic.add(n, 'c', 1) YIELD newValue WITH i, n.c AS c ORDER BY i CREATE (:L {i: i, c: c})
+
+// The rows beyond a limit are not computed.
+CREATE (:P {id: 1, c: 0})
+:try UNWIND [1, 2, 0] AS i MATCH (n:P {id: 1}) SET n.c = 0 WITH n, 10 / i AS x LIMIT 2 SET n.c = 0 RETURN x

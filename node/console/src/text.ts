@@ -12,9 +12,14 @@ export function shortened(text: string, length: number): string {
   return printable(text.length > length ? `${text.slice(0, length - 1).replace(/[\ud800-\udbff]$/, "")}…` : text);
 }
 
-/** A label, a type or a property as a statement names it. */
+/**
+ * A label, a type or a property as a statement names it.
+ * Cypher replaces `\uXXXX` even between backticks, so backslashes are escaped in a name that could contain such an escape.
+ */
 export function quoted(name: string): string {
-  return /^[\p{L}_][\p{L}\d_]*$/u.test(name) ? name : `\`${name.replaceAll("`", "``")}\``;
+  if (/^[\p{L}_][\p{L}\d_]*$/u.test(name)) return name;
+  const escaped = name.includes("\\u") ? name.replaceAll("\\", "\\u005C") : name;
+  return `\`${escaped.replaceAll("`", "``")}\``;
 }
 
 export function grouped(count: number | bigint): string {

@@ -8,12 +8,11 @@ use kotoba_proto::calls::CallChannel;
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
 use kotoba_proto::v1::{
     BootstrapRequest, BootstrapResponse, CancelDrainRequest, DrainRequest, FinishUpgradeRequest, GetStatusResponse,
-    MemberProgress, RebalanceRequest, RebalanceResponse, RemoveMemberRequest, ScaleRequest, ScaleResponse,
-    SetRegionsRequest, WhoAmIRequest, WhoAmIResponse,
+    MemberHealth, MemberProgress, MemberState, RebalanceRequest, RebalanceResponse, RemoveMemberRequest, ScaleRequest,
+    ScaleResponse, SetRegionsRequest, WhoAmIRequest, WhoAmIResponse,
 };
 use tonic::{Response, Status};
 
-use crate::rebalance::peer_to_ask;
 use kotoba_terminal::{CliError, ClientArgs};
 
 /// The admin side of one member. Each call is tried once: a person is watching, and can call again.
@@ -123,5 +122,61 @@ impl Admin {
                 last: None,
             }),
         }
+    }
+}
+
+/// The leader's peer address, else that of any member that is well.
+fn peer_to_ask(status: &GetStatusResponse) -> Result<String, CliError> {
+    let is_well = |health, state| health == MemberHealth::Alive && state == MemberState::Active;
+    let leader = status
+        .members
+        .iter()
+        .find(|member| member.id == status.leader_member_id);
+    let other = || {
+        status
+            .members
+            .iter()
+            .find(|member| is_well(member.health(), member.state()))
+    };
+    match leader.or_else(other) {
+        Some(member) => Ok(member.peer_address.clone()),
+        None => Err(CliError::Refused(
+            "no member is alive and active; see `kotoba health`".into(),
+        )),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use kotoba_proto::v1::MemberStatus;
+
+    use super::*;
+
+    fn member(id: u64, health: MemberHealth) -> MemberStatus {
+        MemberStatus {
+            id,
+            peer_address: format!("m{id}:7600"),
+            health: health.into(),
+            state: MemberState::Active.into(),
+            ..MemberStatus::default()
+        }
+    }
+
+    #[test]
+    fn the_leader_is_asked_and_without_one_a_member_that_is_well() {
+        let mut status = GetStatusResponse {
+            leader_member_id: 3,
+            members: vec![
+                member(1, MemberHealth::Failed),
+                member(2, MemberHealth::Alive),
+                member(3, MemberHealth::Alive),
+            ],
+            ..GetStatusResponse::default()
+        };
+        assert_eq!(peer_to_ask(&status).unwrap(), "m3:7600");
+        status.leader_member_id = 0;
+        assert_eq!(peer_to_ask(&status).unwrap(), "m2:7600");
+        status.members.truncate(1);
+        assert!(peer_to_ask(&status).is_err());
     }
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use clap::Args;
 use kotoba_proto::ClusterError;
-use kotoba_proto::v1::{GetStatusResponse, MemberHealth, MemberState, MemberStatus, PlannedMove, RebalanceRequest};
+use kotoba_proto::v1::{GetStatusResponse, MemberState, MemberStatus, PlannedMove, RebalanceRequest};
 use tokio::time::sleep;
 
 use crate::admin::Admin;
@@ -120,27 +120,6 @@ pub(super) async fn until_balanced(
     }
 }
 
-/// The leader's peer address, else that of any member that is well.
-pub(super) fn peer_to_ask(status: &GetStatusResponse) -> Result<String, CliError> {
-    let is_well = |health, state| health == MemberHealth::Alive && state == MemberState::Active;
-    let leader = status
-        .members
-        .iter()
-        .find(|member| member.id == status.leader_member_id);
-    let other = || {
-        status
-            .members
-            .iter()
-            .find(|member| is_well(member.health(), member.state()))
-    };
-    match leader.or_else(other) {
-        Some(member) => Ok(member.peer_address.clone()),
-        None => Err(CliError::Refused(
-            "no member is alive and active; see `kotoba health`".into(),
-        )),
-    }
-}
-
 fn record(planned: &PlannedMove) -> Record {
     Record::new()
         .field("partition", planned.partition)
@@ -150,7 +129,7 @@ fn record(planned: &PlannedMove) -> Record {
 
 #[cfg(test)]
 mod tests {
-    use kotoba_proto::v1::RebalanceStatus;
+    use kotoba_proto::v1::{MemberHealth, RebalanceStatus};
 
     use super::*;
 
@@ -164,23 +143,6 @@ mod tests {
         }
     }
 
-    #[test]
-    fn the_leader_is_asked_and_without_one_a_member_that_is_well() {
-        let mut status = GetStatusResponse {
-            leader_member_id: 3,
-            members: vec![
-                member(1, MemberHealth::Failed),
-                member(2, MemberHealth::Alive),
-                member(3, MemberHealth::Alive),
-            ],
-            ..GetStatusResponse::default()
-        };
-        assert_eq!(peer_to_ask(&status).unwrap(), "m3:7600");
-        status.leader_member_id = 0;
-        assert_eq!(peer_to_ask(&status).unwrap(), "m2:7600");
-        status.members.truncate(1);
-        assert!(peer_to_ask(&status).is_err());
-    }
     #[test]
     fn members_that_join_are_waited_for_and_what_is_left_is_planned() {
         let status = |state: MemberState, moves_open, balanced| GetStatusResponse {

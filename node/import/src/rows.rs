@@ -32,6 +32,8 @@ pub enum Style {
     /// Blanks around a field are not part of it, unless it is quoted or nothing in the file is. A row of empty fields
     /// is passed over.
     Spreadsheet,
+    /// Blanks are kept. A row of empty fields is passed over, and so is a line of blanks.
+    Exact,
     /// As in Neo4j's `LOAD CSV`, blanks are kept, and only an empty line is passed over. Inside quotes, a backslash
     /// can escape a quote or a backslash.
     Neo4j,
@@ -134,8 +136,7 @@ impl<R: Read> Rows<R> {
             match split(rest, self.ended, self.format, record, &mut self.quoted) {
                 Split::Row(bytes) => {
                     self.pass(bytes);
-                    let is_blank_line = self.quoted == [false] || self.format.style == Style::Spreadsheet;
-                    if !is_blank_line || record.iter().any(|field| !field.is_empty()) {
+                    if !self.passes_over(record) {
                         return Ok(Next::Row { line });
                     }
                 }
@@ -150,6 +151,16 @@ impl<R: Read> Rows<R> {
                     return Ok(Next::Bad { line, problem });
                 }
             }
+        }
+    }
+
+    fn passes_over(&self, record: &StringRecord) -> bool {
+        let is_one_plain_field = self.quoted == [false];
+        let is_empty = record.iter().all(str::is_empty);
+        match self.format.style {
+            Style::Spreadsheet => is_empty,
+            Style::Exact => is_empty || is_one_plain_field && record[0].trim().is_empty(),
+            Style::Neo4j => is_empty && is_one_plain_field,
         }
     }
 
@@ -228,7 +239,7 @@ fn quoted_at(text: &[u8], format: Format) -> Option<(usize, u8)> {
     };
     let blanks = match format.style {
         Style::Spreadsheet => blanks(text, format),
-        Style::Neo4j => 0,
+        Style::Exact | Style::Neo4j => 0,
     };
     (text.get(blanks) == Some(&quote)).then_some((blanks + 1, quote))
 }

@@ -75,7 +75,7 @@ impl From<Format> for rows::Format {
     fn from(format: Format) -> Self {
         let Format { delimiter, quote, .. } = format;
         let style = if format.keeps_spaces {
-            Style::Neo4j
+            Style::Exact
         } else {
             Style::Spreadsheet
         };

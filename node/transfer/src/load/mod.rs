@@ -35,7 +35,6 @@ mod rows;
 mod sender;
 mod sink;
 mod sort;
-mod spaces;
 pub(super) mod spooled;
 pub(super) mod summary;
 mod survey;

@@ -13,22 +13,8 @@ use super::field::{Notation, warning};
 use super::layout::{Column, LabelColumn, Shared};
 use super::parquet::ParquetRows;
 use super::remarks::Remarks;
-use super::spaces;
 
-pub(super) struct TextRows {
-    pub rows: Rows<Box<dyn Read + Send>>,
-    pub keeps_spaces: bool,
-}
-
-impl TextRows {
-    pub(super) fn next(&mut self, record: &mut StringRecord) -> io::Result<Next> {
-        if self.keeps_spaces {
-            spaces::next(&mut self.rows, record)
-        } else {
-            self.rows.next(record)
-        }
-    }
-}
+pub(super) type TextRows = Rows<Box<dyn Read + Send>>;
 
 pub(super) enum FileRows {
     Text(TextRows, Option<RowFilter>),
@@ -73,7 +59,7 @@ impl FileRows {
 
     /// Returns whether a field of the last row had quotes in a text file.
     pub(super) fn was_quoted(&self, index: usize) -> bool {
-        matches!(self, FileRows::Text(text, _) if text.rows.was_quoted(index))
+        matches!(self, FileRows::Text(text, _) if text.was_quoted(index))
     }
 
     /// Warns of the properties of the last row that may not be loaded as their writer meant them.
@@ -127,7 +113,7 @@ impl FileRows {
         for column in &shared.properties {
             let text = &record[column.index];
             let value = match self {
-                FileRows::Text(TextRows { rows, .. }, _)
+                FileRows::Text(rows, _)
                     if column.defaults.is_verbatim && text.is_empty() && rows.was_quoted(column.index) =>
                 {
                     let empty =

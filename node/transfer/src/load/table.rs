@@ -15,7 +15,6 @@ use super::input::Input;
 use super::parquet::ParquetRows;
 use super::parquet::parts::{self, Columns, Part};
 use super::rows::{FileRows, RowFilter, TextRows};
-use super::spaces::DoubledBackslashes;
 use kotoba_import::rows::{Next, Rows};
 
 /// The names of the columns.
@@ -120,23 +119,15 @@ impl Table {
             let rows = rows.map_err(|source| self.input.unreadable(source))?;
             return Ok(FileRows::Parquet(Box::new(rows)));
         }
-        let keeps_spaces = self.format.keeps_spaces;
         let known = Dialect {
             delimiter: Some(char::from(self.format.delimiter)),
             array_delimiter: Some(self.format.array_delimiter),
             quote: Some(self.format.quote),
-            keep_spaces: keeps_spaces,
+            keep_spaces: self.format.keeps_spaces,
             skip_lines: Some(self.skipped_lines),
             ..Dialect::default()
         };
-        let mut text = self.input.text(self.encoding, count)?;
-        if keeps_spaces {
-            text = Box::new(DoubledBackslashes::new(text));
-        }
-        let mut rows = TextRows {
-            rows: Rows::new(text, self.format.into()),
-            keeps_spaces,
-        };
+        let mut rows = Rows::new(self.input.text(self.encoding, count)?, self.format.into());
         begin(&self.input, &mut rows, &known)?;
         if self.has_header {
             read_header(&self.input, &mut rows)?;
@@ -178,10 +169,7 @@ fn notation_of(dialect: &Dialect) -> Notation {
 /// Opens a text file at its header, whose names never have spaces around them.
 fn open(input: &Input, dialect: &Dialect) -> Result<(TextRows, Format, u16), LoadError> {
     let text = input.text(dialect.encoding, &Arc::default())?;
-    let mut rows = TextRows {
-        rows: Rows::new(text, Format::default().into()),
-        keeps_spaces: false,
-    };
+    let mut rows = Rows::new(text, Format::default().into());
     let trimming = Dialect {
         keep_spaces: false,
         ..dialect.clone()
@@ -191,8 +179,7 @@ fn open(input: &Input, dialect: &Dialect) -> Result<(TextRows, Format, u16), Loa
 }
 
 /// Goes to the header; gives the format, and the number of lines above the header.
-fn begin(input: &Input, text: &mut TextRows, dialect: &Dialect) -> Result<(Format, u16), LoadError> {
-    let rows = &mut text.rows;
+fn begin(input: &Input, rows: &mut TextRows, dialect: &Dialect) -> Result<(Format, u16), LoadError> {
     let unreadable = |source| input.unreadable(source);
     let beginning = rows.beginning().map_err(unreadable)?;
     let skipped_lines = dialect.skip_lines.unwrap_or_else(|| lines_above_header(beginning));

@@ -119,7 +119,9 @@ fn sql_elements(inner: &str, brackets: [char; 2], quote: char) -> Option<Bracket
             rest = after.trim_start();
         } else {
             let (element, after) = rest.split_at(rest.find(',').unwrap_or(rest.len()));
-            if element.is_empty() || element.contains(brackets) || element.contains('"') {
+            // Python writes a tuple or a date as `(1, 2)` or `date(2020, 1, 2)`, and those commas divide no elements.
+            let is_cut_short = brackets[0] == '[' && element.matches('(').count() > element.matches(')').count();
+            if element.is_empty() || element.contains(brackets) || element.contains('"') || is_cut_short {
                 return None;
             }
             let element = element.trim_end_matches(' ');

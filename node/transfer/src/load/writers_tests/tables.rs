@@ -89,6 +89,12 @@ async fn a_list_is_not_taken_for_one_number() {
         ("v:float[]", "1,250.5", "--decimal comma"),
         ("v:float[]", "[0. 1. ... 8. 9.]", "NumPy has left out elements"),
         ("v:int[]", "{{1,2},{3,4}}", "not a flat list"),
+        (
+            "v:string[]{brackets:true}",
+            "[datetime.date(2020, 1, 2)]",
+            "not a flat list",
+        ),
+        ("v:string[]{brackets:true}", "[('a', 1), ('b', 2)]", "not a flat list"),
         ("v:int[]", "[1 234, 5]", "is not one number"),
     ] {
         let error = column(header, &[field], "").await.unwrap_err();

@@ -152,7 +152,8 @@ fn a_small_label_is_read_without_the_other_relationships_and_at_the_time_that_is
             bolt.query("CALL gds.graph.project('g', 'Few', 'ELSEWHERE') YIELD relationshipCount"),
             "0"
         );
-        assert!(failure_of(bolt, "CALL gds.graph.project('h', 'Few', 'NOWHERE')").contains("not found: 'NOWHERE'"));
+        let of_unused_type = "CALL gds.graph.project('h', 'Few', 'NOWHERE') YIELD nodeCount, relationshipCount";
+        assert_eq!(bolt.query(of_unused_type), "4, 0");
         assert!(failure_of(bolt, PROJECT_RING).contains("already exists"));
     });
 }

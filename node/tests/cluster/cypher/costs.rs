@@ -11,6 +11,7 @@ use kotoba_harness::bolt::{Bolt, COMMIT, map};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::settings::Pace;
 use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::{ensure, until};
 use kotoba_proto::v1::GetStatusResponse;
 use tokio::task::spawn_blocking;
 
@@ -206,19 +207,26 @@ fn a_node_that_is_older_than_its_constraint_costs_no_refresh() {
 #[test]
 fn a_grown_cluster_needs_no_more_requests_than_one_that_was_founded_so() {
     simulate(async {
-        let requests = async |founding_partitions: u32| {
+        let cluster_of_four = async |founding_partitions: u32| {
             let cluster = Cluster::with(Pace::default(), 3, founding_partitions).await;
             let mut bolt = Bolt::connect(cluster.bolt(1));
             assert_eq!([CONSTRAINT, LOAD].map(|statement| bolt.query(statement)), ["", ""]);
             scale(&cluster, 4).await;
             let is_spread = |status: &GetStatusResponse| status.members.iter().all(|member| member.leaders > 0);
             cluster.status_where("a leader on each member", is_spread).await;
-            let all = Vec::from_iter(cluster.numbers().into_iter().map(|member| cluster.bolt(member)));
-            // The first statements give the markers the time to be copied.
-            cost_of(60, &cluster, &all, 3, &[SET]).await;
-            cost_of(150, &cluster, &all, 3, &[SET]).await.requests
+            cluster
         };
-        let (grown, founded) = (requests(1).await, requests(4).await);
-        assert!(grown < founded + 0.2, "{grown} and {founded}");
+        let requests = async |cluster: &Cluster| {
+            let all = Vec::from_iter(cluster.numbers().into_iter().map(|member| cluster.bolt(member)));
+            cost_of(150, cluster, &all, 3, &[SET]).await.requests
+        };
+        let founded = requests(&cluster_of_four(4).await).await;
+        let grown = cluster_of_four(1).await;
+        // The meta leader copies the markers of the constraint into the new partitions some time after the splits.
+        until("as few requests as in the founded cluster", || async {
+            let grown = requests(&grown).await;
+            ensure(grown < founded + 0.2, || format!("{grown} and {founded}"))
+        })
+        .await;
     });
 }

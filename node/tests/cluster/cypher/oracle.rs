@@ -6,7 +6,7 @@ use std::path::Path;
 use std::process::Command;
 
 use kotoba_conformance::naive::{Graph, INDEXES, random_pair, random_pair_of_cypher_25};
-use kotoba_harness::bolt::Bolt;
+use kotoba_harness::bolt::{Bolt, map};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::settings::Pace;
 use rand::SeedableRng;
@@ -86,7 +86,9 @@ fn check_exported_script(neo4j: SocketAddr) {
     let cluster = runtime.block_on(Cluster::of(1));
     let source = &mut Bolt::connect(cluster.bolt(1));
     scripts::create_awkward_graph(source);
-    let target = &mut Bolt::connect(neo4j);
+    let agent = map([("product", "test".into())]);
+    let hello = map([("user_agent", "test".into()), ("bolt_agent", agent)]);
+    let target = &mut Bolt::try_connect(neo4j, hello).unwrap();
     for statement in scripts::script(source, "format: 'plain',").split_terminator(";\n") {
         assert_eq!(target.query(statement), "", "{statement}");
     }

@@ -57,7 +57,6 @@ fn random_statements_give_the_answers_of_neo4j_2026() {
     oracle("record", neo4j.bolt, Some(&cases));
     let batches = directory.path().join("batches.cypher");
     oracle("record-random", neo4j.bolt, Some(&batches));
-    check_exported_script(neo4j.bolt);
     drop(neo4j);
     check_on_a_new_cluster(Some(&cases));
     check_on_a_new_cluster(Some(&batches));
@@ -80,15 +79,20 @@ fn random_statements_give_the_answers_of_neo4j_5() {
     check_on_a_new_cluster(Some(&batches));
 }
 
-/// Checks that an empty Neo4j reads the names of an exported script as they were stored.
-fn check_exported_script(neo4j: SocketAddr) {
+#[test]
+#[ignore = "starts Neo4j"]
+fn random_statements_of_an_exported_script_give_neo4j_the_stored_names() {
+    let directory = tempfile::tempdir().unwrap();
+    let Some(neo4j) = Neo4j::start(VERSION_OF_2026, &directory.path().join("neo4j")) else {
+        return;
+    };
     let runtime = Runtime::new().unwrap();
     let cluster = runtime.block_on(Cluster::of(1));
     let source = &mut Bolt::connect(cluster.bolt(1));
     scripts::create_awkward_graph(source);
     let agent = map([("product", "test".into())]);
     let hello = map([("user_agent", "test".into()), ("bolt_agent", agent)]);
-    let target = &mut Bolt::try_connect(neo4j, hello).unwrap();
+    let target = &mut Bolt::try_connect(neo4j.bolt, hello).unwrap();
     for statement in scripts::script(source, "format: 'plain',").split_terminator(";\n") {
         assert_eq!(target.query(statement), "", "{statement}");
     }

@@ -83,6 +83,8 @@ pub fn create_awkward_graph(bolt: &mut Bolt) {
     for number in 0..NODES {
         let [label, edge_type, key, text, name] = [(); 5].map(|()| awkward_text(random));
         if number % 10 == 0 {
+            // Neo4j removes the blanks around the name of a constraint.
+            let name = format!("{number}{name}.");
             let [name, label, key] = [&name, &label, &key].map(|name| quoted(name));
             let constraint = format!("CREATE CONSTRAINT {name} FOR (n:{label}) REQUIRE n.{key} IS UNIQUE");
             assert_eq!(bolt.query(&constraint), "");

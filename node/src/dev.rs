@@ -68,7 +68,7 @@ pub async fn run(
 fn settings(number: u8, count: u8, first: SocketAddr, data_dir: &Path) -> Settings {
     let distance = if first.port() == 0 { 0 } else { number.into() };
     let address = SocketAddr::new(first.ip(), first.port().saturating_add(distance));
-    // A Bolt port that is named must be opened. Without it, the programs of the manual would reach whoever has that port.
+    // The Bolt port is required, because the programs of the manual would otherwise reach another server on that port.
     // The probes of an eighth member have the first one's usual Bolt port, so the system chooses the ports then.
     let bolt_port = if first.port() == 0 || count > 7 {
         0

@@ -125,7 +125,7 @@ impl Admin {
     }
 }
 
-/// The leader's peer address, else that of any member that is well.
+/// Returns the peer address of the leader, or else that of any healthy member.
 fn peer_to_ask(status: &GetStatusResponse) -> Result<String, CliError> {
     let is_well = |health, state| health == MemberHealth::Alive && state == MemberState::Active;
     let leader = status

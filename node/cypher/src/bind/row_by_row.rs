@@ -215,7 +215,7 @@ fn into_steps(operators: Vec<Operator>) -> Vec<Vec<Operator>> {
         let remembers_rows = matches!(operator, Operator::Distinct(_) | Operator::Skip(_) | Operator::Limit(_));
         let continues_pattern = patterns[position].start < position;
         let joins_step = continues_pattern || is_open && !remembers_rows;
-        // A limit that is reached stops the reading steps before it, whereas the writing ones go on.
+        // A limit that is reached stops the reading steps before it, whereas the writing ones continue.
         let ends_writing = has_limit && is_update(&operator);
         is_open = !(remembers_rows || continues_pattern || ends_writing || can_multiply_rows(&operator));
         match steps.last_mut() {

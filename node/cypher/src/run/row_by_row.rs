@@ -51,7 +51,7 @@ pub async fn run(context: &Context, steps: &[Vec<Operator>], rows: Vec<Row>) -> 
                         output.push(row);
                     }
                 }
-                // The latest step that has a result goes on first.
+                // The next row comes from the latest step that still has a result.
                 let mut begun = running.iter_mut().enumerate().take(position + 1).rev();
                 next = begun.find_map(|(position, step)| Some((position + 1, step.pending.next()?)));
             }

@@ -13,10 +13,11 @@ GRAPH = [
     "MATCH (a:N), (b:N) WHERE b.id = a.id % 3 + 1 CREATE (a)-[:NEXT {w: 0}]->(b)",
 ]
 
+# No beginning projects a value such as `e.b`. Neo4j would take it for a possible node, which conflicts with every creation.
 BEGINNINGS = (
-    "WITH e, e.b AS other MERGE (a:N {id: e.a}) MERGE (b:N {id: other})",
-    "WITH e, e.b AS other MATCH (a:N {id: e.a}), (b:N {id: other}) WITH * ORDER BY e.v",
-    "WITH e, e.b AS other MATCH (a:N {id: e.a}) MATCH (b:N {id: other})",
+    "MERGE (a:N {id: e.a}) MERGE (b:N {id: e.b})",
+    "MATCH (a:N {id: e.a}), (b:N {id: e.b}) WITH * ORDER BY e.v",
+    "MATCH (a:N {id: e.a}) MATCH (b:N {id: e.b})",
     "MATCH (a:N {id: e.a}) UNWIND [e.b, 1] AS other MATCH (b:N {id: other})",
 )
 
@@ -33,6 +34,7 @@ class Clauses:
     def __init__(self, random: Random, has_apoc: bool) -> None:
         self.random = random
         self.has_apoc = has_apoc
+        self.beginning = random.choice(BEGINNINGS)
         self.nodes = ["a", "b"]
         self.variables = 0
 
@@ -104,7 +106,7 @@ class Clauses:
             "WITH * SKIP 1",
             f"WITH * WHERE {node}.p < 8",
             f"WITH * WHERE NOT {node}:X",
-            "WITH * ORDER BY e.v DESC, other",
+            "WITH * ORDER BY e.v DESC, other" if "other" in self.beginning else "WITH * ORDER BY e.v DESC",
         ]
         # Neo4j 5.26 has no NEXT, and its DISTINCT reads one row ahead.
         if not self.has_apoc:
@@ -151,7 +153,7 @@ class Clauses:
         if self.has_apoc:
             kinds += [self.call_that_yields_a_node, self.other_call]
         clauses = [self.random.choice(kinds)() for _ in range(self.random.randint(2, 5))]
-        text = " ".join([self.random.choice(BEGINNINGS), *clauses, self.write()])
+        text = " ".join([self.beginning, *clauses, self.write()])
         ending = self.random.choice(ENDINGS)
         # Between a condition and a procedure, Neo4j's estimates decide where the barrier for a returned value stands.
         has_estimated_barrier = "WHERE" in text and "CALL apoc." in text

@@ -6,6 +6,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use futures::future::join_all;
 use kotoba_cache::{JournalView, Position};
+use kotoba_graph::key::DatabaseId;
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::TxnId;
 use kotoba_state::machine::Leadership;
@@ -87,6 +88,14 @@ pub trait Timestamps: Send + Sync + 'static {
 pub trait Admission: Send + Sync + 'static {
     /// Asked before a client's write gets into the log; an error says that nothing was done.
     fn admit(&self, partition: PartitionId) -> Result<(), Failure>;
+    /// Does the same for the few keys that create or drop a database. They may use the reserve, since a drop frees space.
+    fn admit_into_reserve(&self, partition: PartitionId) -> Result<(), Failure> {
+        self.admit(partition)
+    }
+    /// Returns the dropped databases that have to be purged, each with the floor that its purge needs.
+    fn databases_to_purge(&self) -> Vec<(DatabaseId, Timestamp)> {
+        Vec::new()
+    }
     /// The oldest snapshot whose versions are to stay for a backup, while there is room for them.
     fn oldest_hold(&self) -> Option<Timestamp> {
         None

@@ -12,8 +12,10 @@ use kotoba_graph::read::{Read, SlotScan};
 use kotoba_graph::schema::Schema;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Key, Op};
-use kotoba_state::meta::{Catalogue, ClusterSchema, Database, DatabaseCommand, DatabasePhase, DatabaseSchema};
-use kotoba_transaction::{LocalViews, ReadFrom, Writes};
+use kotoba_state::meta::{
+    Catalogue, ClusterSchema, Database, DatabaseCommand, DatabasePhase, DatabaseSchema, LEVEL_OF_PURGES,
+};
+use kotoba_transaction::{CommitError, LocalViews, ReadFrom, Writes};
 use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
 
@@ -70,23 +72,81 @@ impl Gateway {
             match row.phase {
                 DatabasePhase::Recording => self.record_database(*number, row).await?,
                 DatabasePhase::Dropping => self.write_tombstones(*number).await?,
-                DatabasePhase::Ready | DatabasePhase::Deleting => {}
+                DatabasePhase::Ready | DatabasePhase::Deleting | DatabasePhase::Purging(_) => {}
             }
         }
         let Some((&number, row)) = rows.iter().find(|(_, row)| row.phase == DatabasePhase::Deleting) else {
-            return Ok(());
+            return self.forget_purged_databases(catalogue).await;
         };
-        let scan = |range| Read::ScanSlots(SlotScan::everywhere(range, PAGE_KEYS, true));
-        let scans = deletions
-            .entry(number)
-            .or_insert_with(|| DatabaseId(number).all_keys().map(scan).into());
-        self.delete_page(scans).await?;
-        if scans.is_empty() {
-            deletions.remove(&number);
-            self.note_step(DatabaseCommand::Forget { number }).await?;
-            info!(name = row.name, "the data of a dropped database are deleted");
+        let scans = deletions.entry(number).or_insert_with(|| scans_of(number, PAGE_KEYS));
+        match self.delete_page(scans).await {
+            Err(failure) if failure.code == code::DISK_FULL && catalogue.level >= LEVEL_OF_PURGES => {
+                deletions.remove(&number);
+                self.begin_purge(number, row).await
+            }
+            Ok(()) if scans.is_empty() => {
+                deletions.remove(&number);
+                self.forget_database(number, row).await
+            }
+            outcome => outcome,
+        }
+    }
+
+    /// Leaves the keys to the leaders of the partitions, which can remove them without room on the disks.
+    async fn begin_purge(&self, number: u32, row: &Database) -> Result<(), Failure> {
+        let floor = self.coordinator.take_snapshot().await?;
+        self.note_step(DatabaseCommand::Purge { number, floor }).await?;
+        warn!(
+            name = row.name,
+            "the disks are full, so a dropped database will be purged, and the history of all databases ends here"
+        );
+        Ok(())
+    }
+
+    async fn forget_purged_databases(&self, catalogue: &Catalogue) -> Result<(), Failure> {
+        for (number, row) in &catalogue.databases.rows {
+            if matches!(row.phase, DatabasePhase::Purging(_)) && !self.has_keys(*number).await? {
+                self.forget_database(*number, row).await?;
+            }
         }
         Ok(())
+    }
+
+    async fn has_keys(&self, number: u32) -> Result<bool, Failure> {
+        let mut scans = scans_of(number, 1);
+        while !scans.is_empty() {
+            let (_, keys) = self.read_page(&mut scans).await?;
+            if !keys.is_empty() {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    async fn forget_database(&self, number: u32, row: &Database) -> Result<(), Failure> {
+        self.note_step(DatabaseCommand::Forget { number }).await?;
+        info!(name = row.name, "the data of a dropped database are deleted");
+        Ok(())
+    }
+
+    /// Fails unless every partition would take a tombstone now. Otherwise a drop could hide its database and get no further.
+    ///
+    /// The trial deletes the tombstones of a database that never has any.
+    pub(super) async fn try_tombstones(&self) -> Result<(), Failure> {
+        let schema = self.schemas.get()?.newest;
+        let tombstones = schema
+            .first_slots()
+            .map(|slot| DatabaseId::EMPTY.tombstone(slot.number()));
+        let deletions = tombstones.map(|key| (key, Op::Delete)).collect();
+        let snapshot = self.coordinator.take_snapshot().await?;
+        let (code, error) = match self.commit_in(DatabaseId::DEFAULT, snapshot, deletions, None).await {
+            // Only the trial of another drop writes these keys.
+            Ok(()) | Err(CommitError::Conflict(_)) => return Ok(()),
+            Err(error @ CommitError::DiskFull(_)) => (code::DISK_FULL, error),
+            Err(error) => (code::UNAVAILABLE, error),
+        };
+        let message = format!("the database was not dropped, because a partition takes no writes: {error}");
+        Err(Failure::new(code, message))
     }
 
     async fn record_database(&self, number: u32, row: &Database) -> Result<(), Failure> {
@@ -146,12 +206,19 @@ impl Gateway {
                 .filter(|after| *after != before)
                 .map(|after| (RULES.to_vec(), Op::Put(after))),
         );
-        self.commit_in(DatabaseId(number), snapshot, writes, schema_version)
-            .await
+        Ok(self
+            .commit_in(DatabaseId(number), snapshot, writes, schema_version)
+            .await?)
     }
 
-    /// The scans have stored keys. The coordinator of the default database passes those on as they are.
     async fn delete_page(&self, scans: &mut Vec<Read>) -> Result<(), Failure> {
+        let (snapshot, keys) = self.read_page(scans).await?;
+        let deletions = keys.into_iter().map(|key| (key, Op::Delete)).collect();
+        Ok(self.commit_in(DatabaseId::DEFAULT, snapshot, deletions, None).await?)
+    }
+
+    /// Takes one step of the scans. They have stored keys, which the coordinator of the default database passes on as they are.
+    async fn read_page(&self, scans: &mut Vec<Read>) -> Result<(Timestamp, Vec<Key>), Failure> {
         let snapshot = self.coordinator.take_snapshot().await?;
         let (mut views, scan) = (
             LocalViews::new(snapshot, ReadFrom::Leaders),
@@ -159,13 +226,13 @@ impl Gateway {
         );
         let step = self.coordinator.read_step(&mut views, scan, PAGE_BYTES, false).await?;
         drop(views);
-        let mut deletions = BTreeMap::new();
+        let mut keys = Vec::new();
         for answer in step.answers {
             let (pairs, more) = answer.into_pairs().map_err(broken)?;
-            deletions.extend(pairs.into_iter().map(|(key, _)| (key.to_vec(), Op::Delete)));
+            keys.extend(pairs.into_iter().map(|(key, _)| key.to_vec()));
             scans.extend(more);
         }
-        self.commit_in(DatabaseId::DEFAULT, snapshot, deletions, None).await
+        Ok((snapshot, keys))
     }
 
     async fn commit_in(
@@ -174,7 +241,7 @@ impl Gateway {
         snapshot: Timestamp,
         writes: BTreeMap<Key, Op>,
         schema_version: Option<u64>,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), CommitError> {
         if !writes.is_empty() {
             let writes = Writes {
                 writes,
@@ -195,6 +262,12 @@ impl Gateway {
             .await?
             .map_err(|reason| Failure::new(code::OUTDATED, reason))
     }
+}
+
+/// Returns the scans that find all keys of a database, so many of a partition at a time.
+fn scans_of(number: u32, page_keys: usize) -> Vec<Read> {
+    let scan = |range| Read::ScanSlots(SlotScan::everywhere(range, page_keys, true));
+    DatabaseId(number).all_keys().map(scan).into()
 }
 
 fn broken(error: impl ToString) -> Failure {

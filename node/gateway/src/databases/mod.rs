@@ -240,6 +240,8 @@ impl Gateway {
     /// Names the database by its number, so that a later database with the same name is safe.
     pub async fn drop_numbered_database(&self, number: u32) -> Result<(), Failure> {
         self.check_level_of_databases()?;
+        self.check_writable()?;
+        self.try_tombstones().await?;
         let dropped = self.change_databases(DatabaseCommand::Drop { number }).await?;
         dropped.map_err(|reason| Failure::new(code::ACCESS_MODE, reason))
     }

@@ -12,7 +12,8 @@
 //!
 //! Reads, heartbeats, elections, the meta group (timestamps!), and the ends of transactions that had begun are never
 //! refused: they are small. Deletions are refused as other writes are: they write first, what they free is collected after the
-//! retention, and it is space inside the files, not on the disk.
+//! retention, and it is space inside the files, not on the disk. A database can be dropped unless the level is `Exhausted`: its keys
+//! are then purged, which writes nothing in their place.
 //!
 //! A part of the reserve is the *ballast*, a file whose blocks are allocated. Another process may fill the disk at any moment;
 //! the ballast is given up only when a write would not fit, by when that process has likely failed. It is allocated again when
@@ -261,18 +262,13 @@ impl DiskSpace for Space {
         !self.reading().is_short()
     }
 
-    /// Twice what would make the space short: others write meanwhile.
     fn has_to_spare(&self, bytes: u64) -> bool {
         let mut state = self.state();
         if let Some(capacity) = self.ask(&mut state) {
             self.note(&mut state, capacity);
         }
-        let Reading {
-            available_bytes,
-            reserve_bytes,
-            ..
-        } = state.reading;
-        available_bytes >= bytes.saturating_add(2 * reserve_bytes)
+        self.rule
+            .has_to_spare(state.reading.level, state.reading.available_bytes, bytes)
     }
 }
 

@@ -57,6 +57,20 @@ impl Rule {
         }
     }
 
+    /// Returns whether a copy of so many bytes may be written. For no bytes, it returns whether the disk has ample room.
+    ///
+    /// A copy usually leaves twice the reserve, because clients write meanwhile. During a shortage they do not, and only the
+    /// rewrite of a mostly empty file gives space back. A copy may then take half of the reserve.
+    pub fn has_to_spare(self, level: Level, available_bytes: u64, bytes: u64) -> bool {
+        let is_short = level != Level::Enough || available_bytes < self.reserve_bytes;
+        let left_bytes = if is_short && bytes > 0 {
+            self.reserve_bytes / 2
+        } else {
+            2 * self.reserve_bytes
+        };
+        available_bytes >= bytes.saturating_add(left_bytes)
+    }
+
     /// The ballast must not be what makes the space short.
     pub fn may_hold(self, free_bytes: u64) -> bool {
         self.ballast_bytes > 0 && free_bytes >= self.reserve_bytes + self.reserve_bytes / 4
@@ -102,6 +116,15 @@ mod tests {
             levels(&[25, 24, 30, 32, 24, 200]),
             [Low, Exhausted, Exhausted, Low, Exhausted, Enough]
         );
+    }
+
+    #[test]
+    fn a_copy_may_take_half_of_the_reserve_only_during_a_shortage() {
+        let rule = Rule::new(100 * MIB);
+        let fits = |level, available: u64, copy: u64| rule.has_to_spare(level, available * MIB, copy * MIB);
+        assert!(fits(Level::Enough, 210, 10) && !fits(Level::Enough, 209, 10));
+        assert!(fits(Level::Low, 90, 40) && !fits(Level::Low, 90, 41));
+        assert!(!fits(Level::Low, 90, 0));
     }
 
     #[test]

@@ -10,9 +10,10 @@ use std::time::Duration;
 use kotoba_cluster::catalogue::local::LocalCatalogue;
 use kotoba_cluster::catalogue::short_members::ShortMembers;
 use kotoba_cluster::catalogue::timeline::Timeline;
-use kotoba_raft::{Group, GroupObservation};
+use kotoba_graph::key::DatabaseId;
+use kotoba_raft::{DiskSpace, Group, GroupObservation};
 use kotoba_state::ids::{MemberId, PartitionId, ReplicaId, Timestamp};
-use kotoba_state::meta::{Catalogue, LEVEL_OF_CHANGES, ReplicaRole};
+use kotoba_state::meta::{Catalogue, DatabasePhase, LEVEL_OF_CHANGES, LEVEL_OF_PURGES, ReplicaRole};
 use kotoba_transaction::clock::WallClock;
 use kotoba_transaction::{Admission, Failure};
 use tokio_util::sync::CancellationToken;
@@ -47,6 +48,24 @@ impl Admission for DiskAdmission {
             ))),
             Verdict::Full(full) => Err(Failure::DiskFull(told(&full, self.me, mine))),
         }
+    }
+
+    /// Below the level of purges a drop would free nothing, so it is refused like any write.
+    fn admit_into_reserve(&self, partition: PartitionId) -> Result<(), Failure> {
+        if self.space.takes_entries() && self.catalogue.get().level >= LEVEL_OF_PURGES {
+            return Ok(());
+        }
+        self.admit(partition)
+    }
+
+    fn databases_to_purge(&self) -> Vec<(DatabaseId, Timestamp)> {
+        let catalogue = self.catalogue.get();
+        let rows = catalogue.databases.rows.iter();
+        let purged = rows.filter_map(|(number, row)| match row.phase {
+            DatabasePhase::Purging(floor) => Some((DatabaseId(*number), floor)),
+            DatabasePhase::Recording | DatabasePhase::Ready | DatabasePhase::Dropping | DatabasePhase::Deleting => None,
+        });
+        purged.collect()
     }
 
     /// A backup fails before old versions keep a disk full.

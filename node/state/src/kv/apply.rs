@@ -10,6 +10,7 @@ use super::ingest::{ingest, seal};
 use super::intents;
 use super::one_phase::commit_one_phase;
 use super::prepare::prepare;
+use super::purge::purge;
 use super::receive::{open, receive};
 use super::records::forget;
 use super::split::{self, Queueing, SplitCommand, SplitState};
@@ -99,6 +100,7 @@ impl PartitionMachine {
             Command::Receive(page) => receive(store, &page).map(Answer::Received),
             Command::Open(parent) => open(store, &parent).map(|()| Answer::Opened),
             Command::Batch(commands) => Self::run_batch(store, at, &commands),
+            Command::Purge(command) => purge(store, &command),
         }
     }
 }
@@ -119,6 +121,7 @@ impl StateMachine for PartitionMachine {
                 decoded,
                 Some(Ok(Command::RecordFloor { .. }
                     | Command::VersionFloor { .. }
+                    | Command::Purge(_)
                     | Command::Split(SplitCommand::Cancel(_))))
             ),
         }

@@ -11,6 +11,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::changes::Recording;
+use super::purge::Purge;
 use super::receive::{Inheritance, Received, SplitPage};
 use super::span::Span;
 use super::split::{SplitAnswer, SplitCommand};
@@ -250,6 +251,8 @@ pub enum Command {
     Open(Inheritance),
     /// These encoded commands are applied in order, as if each had its own entry. From format level 3 on.
     Batch(Vec<Bytes>),
+    /// Removes some versions of a dropped database. From format level 4 on.
+    Purge(Purge),
 }
 
 /// Why a transaction was refused; nothing was written.
@@ -334,6 +337,10 @@ pub enum Answer {
     Ended,
     /// One answer for each command of a batch.
     Batch(Vec<Answer>),
+    Purged {
+        /// The slot at which the next command continues. It is none if no more can be removed now.
+        resume: Option<u16>,
+    },
 }
 
 /// Bytes that are no command or answer of this build's format.

@@ -44,8 +44,7 @@ pub struct Droppable {
 /// be dropped: readers get what is still there.
 pub fn droppable(store: &dyn Read, to: Floors, max_versions: u32) -> Result<Droppable, StoreError> {
     // A child that is not open lacks some records, so it cannot tell how far its floors may rise.
-    let is_receiving = matches!(Reception::load(store)?, Some(Reception::At(_)));
-    if is_receiving || !matches!(SplitState::load(store)?, None | Some(SplitState::Cancelled(_))) {
+    if is_in_split(store)? {
         return Ok(Droppable {
             records: false,
             versions: false,
@@ -61,6 +60,12 @@ pub fn droppable(store: &dyn Read, to: Floors, max_versions: u32) -> Result<Drop
         versions: has_something_to_collect(store, limit, max_versions)?
             || !changes::rows_up_to(store, limit, 1)?.is_empty(),
     })
+}
+
+/// Returns whether this partition is the parent of a split, or a child that is not open yet.
+pub(super) fn is_in_split(store: &dyn Read) -> Result<bool, StoreError> {
+    let is_receiving = matches!(Reception::load(store)?, Some(Reception::At(_)));
+    Ok(is_receiving || !matches!(SplitState::load(store)?, None | Some(SplitState::Cancelled(_))))
 }
 
 pub(super) fn close_ts(store: &mut dyn Write, closed: Timestamp) -> Result<Answer, StoreError> {

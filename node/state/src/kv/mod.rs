@@ -22,6 +22,7 @@ mod merged;
 mod one_phase;
 mod ordered;
 mod prepare;
+mod purge;
 mod read;
 mod receive;
 mod records;
@@ -47,6 +48,7 @@ pub use intents::{Intent, MetIntent, expired_intents, has_intents, has_many_inte
 pub use keys::user_key_of;
 pub use live::{LivePage, LivePair, live_at};
 pub use one_phase::would_commit;
+pub use purge::{Purge, first_slot_to_purge};
 pub use read::{Known, ReadAt, Settled, read_at};
 pub use receive::{Copied, Inheritance, Received, Reception, SplitPage};
 pub use records::{Unfinished, unfinished};

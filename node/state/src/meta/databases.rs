@@ -13,6 +13,7 @@ use super::cluster_schema::ClusterSchema;
 use super::command::Answer;
 use super::level::StoredSchema;
 use super::replay::ReplayState;
+use crate::ids::Timestamp;
 
 /// It has the number 0, and no row.
 pub const DEFAULT_DATABASE: &str = "neo4j";
@@ -62,6 +63,9 @@ pub enum DatabasePhase {
     Dropping,
     /// The keys are being deleted.
     Deleting,
+    /// The disks have no room for a deletion. Each partition raises its floors to this timestamp, and purges the keys. This
+    /// phase exists from format level 4.
+    Purging(Timestamp),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -109,6 +113,11 @@ pub enum DatabaseCommand {
         number: u32,
         note: String,
     },
+    /// Replaces the deletion by a purge. The floor was issued after the tombstones. From format level 4 on.
+    Purge {
+        number: u32,
+        floor: Timestamp,
+    },
 }
 
 /// Returns the name under which the catalogue knows a database.
@@ -142,7 +151,11 @@ pub fn check_database_name(name: &str) -> Result<(), String> {
 
 impl Database {
     pub fn is_dropped(&self) -> bool {
-        matches!(self.phase, DatabasePhase::Dropping | DatabasePhase::Deleting)
+        self.phase == DatabasePhase::Dropping || self.has_tombstones()
+    }
+
+    fn has_tombstones(&self) -> bool {
+        matches!(self.phase, DatabasePhase::Deleting | DatabasePhase::Purging(_))
     }
 
     /// Returns whether clients may use it.
@@ -179,7 +192,7 @@ impl Databases {
     pub fn are_recorded(&self) -> bool {
         self.rows
             .values()
-            .all(|row| matches!(row.phase, DatabasePhase::Ready | DatabasePhase::Deleting))
+            .all(|row| row.phase == DatabasePhase::Ready || row.has_tombstones())
     }
 
     /// Returns whether [`DatabaseCommand::Adopt`] would change nothing.
@@ -272,10 +285,11 @@ impl Catalogue {
             DatabaseCommand::NoteTombstones { number } => {
                 databases.advance(*number, DatabasePhase::Dropping, DatabasePhase::Deleting);
             }
+            DatabaseCommand::Purge { number, floor } => {
+                databases.advance(*number, DatabasePhase::Deleting, DatabasePhase::Purging(*floor));
+            }
             DatabaseCommand::Forget { number } => {
-                databases
-                    .rows
-                    .retain(|own, row| own != number || row.phase != DatabasePhase::Deleting);
+                databases.rows.retain(|own, row| own != number || !row.has_tombstones());
             }
             DatabaseCommand::SetSchema {
                 number,

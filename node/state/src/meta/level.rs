@@ -66,6 +66,8 @@ pub const LEVEL_OF_SUBSTRINGS: u32 = 3;
 pub const LEVEL_OF_SEARCH_OPTIONS: u32 = 3;
 /// A cluster has several databases, roles with privileges, and issuers of tokens.
 pub const LEVEL_OF_DATABASES: u32 = 3;
+/// A database that is dropped on full disks is purged.
+pub const LEVEL_OF_PURGES: u32 = 4;
 /// One member holds the projections of the graph algorithms for all others.
 pub const LEVEL_OF_PROJECTIONS: u32 = 3;
 /// A value can be a vector or a UUID.

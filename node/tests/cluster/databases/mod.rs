@@ -1,6 +1,7 @@
 //! Several databases in one cluster. `security/roles.rs` tests who may reach them, and `backup/databases.rs` their backups.
 
 mod contents;
+mod full_disk;
 mod life_cycle;
 
 use kotoba_harness::bolt::{Bolt, last_word, map};

@@ -1,15 +1,18 @@
 //! Tidying up, at each partition's leader: ends transactions whose coordinator is gone, resolves what they left, drops
-//! outcomes no participant asks for any more and versions no snapshot can see.
+//! outcomes no participant asks for any more and versions no snapshot can see. It also purges the databases that were dropped
+//! on full disks.
 //!
 //! Every command is bounded, and a partition in which nothing happens proposes nothing.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use kotoba_graph::key::DatabaseId;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{
-    self as state, Answer, Command, Decided, Floors, Push, Resolved, TxnHead, Unfinished, expired_intents, unfinished,
+    self as state, Answer, Command, Decided, Floors, Purge, Push, Resolved, TxnHead, Unfinished, expired_intents,
+    unfinished,
 };
 use tokio::time::{Instant, sleep};
 use tracing::debug;
@@ -24,6 +27,8 @@ const MAX_LOOKED_AT: usize = 256;
 const MAX_DROPPED: u32 = 2_048;
 /// Commands of one kind in one round.
 const MAX_COMMANDS: usize = 16;
+/// A purge gets more commands in one round, because all writers wait for the space that it frees.
+const MAX_PURGE_COMMANDS: usize = 256;
 /// After a large deletion all partitions collect at once: each pauses so many times as long as its last command took, which leaves
 /// the processors to clients.
 const PAUSE_FACTOR: u32 = 4;
@@ -38,6 +43,7 @@ pub(super) async fn run(leader: Arc<PartitionLeader>) {
         samples: VecDeque::new(),
         looked_up_to: Vec::new(),
         digest_noted: Instant::now(),
+        purges_seen: BTreeMap::new(),
     };
     loop {
         sleep(leader.settings.maintenance_interval).await;
@@ -60,6 +66,8 @@ struct GarbageCollector {
     looked_up_to: Vec<u8>,
     /// When the digest was noted last, or found to be the one that was noted.
     digest_noted: Instant,
+    /// When each database was first seen to need a purge. The floor of that purge is at least as old.
+    purges_seen: BTreeMap<DatabaseId, Instant>,
 }
 
 impl GarbageCollector {
@@ -67,6 +75,7 @@ impl GarbageCollector {
         self.end_expired().await?;
         self.finish_unresolved().await?;
         self.sample().await?;
+        self.purge_databases().await?;
         self.raise_floors().await?;
         self.note_digest().await
     }
@@ -174,6 +183,52 @@ impl GarbageCollector {
         }
         if droppable.versions {
             self.raise_version_floor(floors.versions).await?;
+        }
+        Ok(())
+    }
+
+    /// A purge waits neither for the history nor for the change stream. It waits until outcomes may be dropped, which also gives
+    /// open transactions and consumers of changes the time to pass its floor.
+    async fn purge_databases(&mut self) -> Result<(), Failure> {
+        let databases = self.leader.admission.databases_to_purge();
+        self.purges_seen
+            .retain(|seen, _| databases.iter().any(|(database, _)| database == seen));
+        for (database, floor) in databases {
+            let seen = *self.purges_seen.entry(database).or_insert_with(Instant::now);
+            let is_held = self.leader.admission.oldest_hold().is_some_and(|held| held < floor);
+            if seen.elapsed() >= self.leader.settings.record_retention && !is_held {
+                self.purge(database, floor).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn purge(&self, database: DatabaseId, floor: Timestamp) -> Result<(), Failure> {
+        let [all_keys, _] = database.all_keys();
+        let mut purge = Purge {
+            first_slot: 0,
+            suffix_from: all_keys.suffix_from,
+            suffix_to: all_keys.suffix_to,
+            floor,
+            max_versions: MAX_DROPPED,
+        };
+        let view = self.leader.group.view().map_err(failure)?;
+        let sought = purge.clone();
+        let Some(first_slot) = blocking(move || state::first_slot_to_purge(view.as_ref(), &sought)).await? else {
+            return Ok(());
+        };
+        purge.first_slot = first_slot;
+        self.raise_record_floor(floor).await?;
+        self.raise_version_floor(floor).await?;
+        for _ in 0..MAX_PURGE_COMMANDS {
+            sleep(self.leader.group.write_delay()).await;
+            let began = Instant::now();
+            let Answer::Purged { resume: Some(slot) } = self.leader.propose(&Command::Purge(purge.clone())).await?
+            else {
+                break;
+            };
+            purge.first_slot = slot;
+            sleep(began.elapsed().min(MAX_PAUSE)).await;
         }
         Ok(())
     }

@@ -29,6 +29,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use kotoba_graph::key::index::{RULES, is_fence};
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::{self as state, CheckTxn, Command, Decided, Key, Op, Push, Status, TxnHead, TxnId, TxnStatus};
 use prometheus_client::metrics::counter::Counter;
@@ -303,7 +304,11 @@ impl PartitionLeader {
     ) -> Result<(), Failure> {
         self.pause.pass(Held::AllWrites).await;
         self.check_locks(holder, writes)?;
-        self.admission.admit(self.partition)?;
+        if creates_or_drops_database(writes) {
+            self.admission.admit_into_reserve(self.partition)?;
+        } else {
+            self.admission.admit(self.partition)?;
+        }
         if is_large(writes) {
             let mut delay = self.group.write_delay();
             // The delays of the many pieces of a large transaction could add up to more than its lifetime.
@@ -471,6 +476,13 @@ impl PartitionLeader {
 
 fn is_large(writes: &BTreeMap<Key, Op>) -> bool {
     writes.len() > LARGE_WRITE_KEYS || writes.values().map(Op::size_bytes).sum::<usize>() > LARGE_WRITE_BYTES
+}
+
+/// Returns whether only tombstones and the history of the schema are written. No client can name those keys.
+fn creates_or_drops_database(writes: &BTreeMap<Key, Op>) -> bool {
+    // A tombstone is a fence of version 0.
+    let is_tombstone = |key: &Key| is_fence(key) && key.ends_with(&0_u32.to_be_bytes());
+    !writes.is_empty() && writes.keys().all(|key| *key == RULES || is_tombstone(key))
 }
 
 pub(super) fn failure(error: GroupError) -> Failure {

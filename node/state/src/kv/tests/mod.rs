@@ -10,6 +10,7 @@ mod one_phase;
 mod outcomes;
 mod pieces;
 mod prepare;
+mod purging;
 mod reading;
 mod refreshing;
 mod restoring;

@@ -87,8 +87,9 @@ impl Model {
             | Command::Split(_)
             | Command::Receive(_)
             | Command::Open(_)
-            | Command::Batch(_) => {
-                unreachable!("restores, pieces, splits and batches have tests of their own")
+            | Command::Batch(_)
+            | Command::Purge(_) => {
+                unreachable!("restores, pieces, splits, batches and purges have tests of their own")
             }
         }
     }

@@ -1,0 +1,89 @@
+//! Purging: what goes, what stays, and that a command does only so much.
+
+use super::*;
+
+/// These keys lie in the slots 1 and 7. Those with the letter `d` are purged.
+const DROPPED: [&str; 3] = ["\0\x01d-one", "\0\x01d-two", "\0\x07d-one"];
+const KEPT: [&str; 2] = ["\0\x01c", "\0\x07e"];
+
+fn purge_at(floor: u64, max_versions: u32) -> Purge {
+    Purge {
+        first_slot: 0,
+        suffix_from: key("d"),
+        suffix_to: key("e"),
+        floor: ts(floor),
+        max_versions,
+    }
+}
+
+/// Returns the number of commands.
+fn purge_all(partition: &mut Partition, mut purge: Purge) -> usize {
+    let mut commands = 1;
+    while let Answer::Purged { resume: Some(slot) } = partition.apply(Command::Purge(purge.clone())) {
+        purge.first_slot = slot;
+        commands += 1;
+    }
+    commands
+}
+
+fn keys_of_versions(partition: &Partition) -> Vec<String> {
+    let versions = partition.store.0.keys().filter(|place| keys::is_version(place));
+    let keys = versions.filter_map(|place| user_key_of(place));
+    keys.map(|key| String::from_utf8(key).unwrap()).collect()
+}
+
+fn filled() -> Partition {
+    let mut partition = Partition::default();
+    partition.wrote(1, 2, DROPPED.into_iter().chain(KEPT).map(put));
+    partition
+}
+
+/// Collects one version at most, so that the purge finds the others.
+fn raise_floors(partition: &mut Partition, floor: u64) {
+    partition.record_floor(floor);
+    partition.version_floor(floor, 1);
+}
+
+#[test]
+fn all_versions_in_the_range_go_in_bounded_steps_and_other_keys_stay() {
+    for max_versions in [1, 2, 100] {
+        let mut partition = filled();
+        for commit in [4, 6, 8, 10] {
+            partition.wrote(commit, commit, [put_value(DROPPED[0], &commit.to_string())]);
+        }
+        partition.wrote(12, 12, [delete(DROPPED[1])]);
+        raise_floors(&mut partition, 12);
+        let purge = purge_at(12, max_versions);
+        assert_eq!(first_slot_to_purge(&partition.store, &purge).unwrap(), Some(1));
+        let commands = purge_all(&mut partition, purge.clone());
+        assert!(commands >= 7 / max_versions as usize, "{commands}");
+        assert_eq!(keys_of_versions(&partition), KEPT);
+        assert_eq!(first_slot_to_purge(&partition.store, &purge).unwrap(), None);
+        assert!(!partition.version_floor(12, 100), "the garbage queue is emptied");
+    }
+}
+
+#[test]
+fn nothing_goes_until_both_floors_have_reached_that_of_the_purge() {
+    for (records, versions) in [(3, 4), (4, 3)] {
+        let mut partition = filled();
+        partition.record_floor(records);
+        partition.version_floor(versions, 1);
+        purge_all(&mut partition, purge_at(4, 100));
+        assert_eq!(keys_of_versions(&partition).len(), 5);
+    }
+}
+
+#[test]
+fn a_key_stays_if_it_has_an_intent_or_a_version_above_the_floor() {
+    let mut partition = filled();
+    partition.wrote(2, 6, [delete(DROPPED[0])]);
+    let intent = prepare(head(3, 7, ELSEWHERE), [delete(DROPPED[1])]);
+    assert_eq!(partition.prepare(intent), PrepareAnswer::Prepared);
+    raise_floors(&mut partition, 4);
+    purge_all(&mut partition, purge_at(4, 1));
+    assert_eq!(
+        keys_of_versions(&partition),
+        [KEPT[0], DROPPED[0], DROPPED[0], DROPPED[1], KEPT[1]]
+    );
+}

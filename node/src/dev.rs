@@ -44,6 +44,7 @@ pub async fn run(
             bolt: BoltSettings {
                 inside_names: None,
                 allowed_origins: Some(allowed_origins.clone()),
+                ..BoltSettings::default()
             },
             import: ImportSettings {
                 dir: import.dir.clone().or(Some(IMPORT_DIRECTORY.to_owned())),

@@ -1,6 +1,7 @@
 //! The binary `kotoba`: parse, start logging, run.
 
 use std::process::ExitCode;
+use std::time::Duration;
 
 use clap::Parser;
 use kotoba_node::command::{self, Cli};
@@ -10,9 +11,14 @@ use kotoba_node::command::{self, Cli};
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
-#[tokio::main]
-async fn main() -> ExitCode {
+/// The process ends after this time even if one of its threads waits for a disk that hangs.
+const THREADS_END_WITHIN: Duration = Duration::from_secs(5);
+
+fn main() -> ExitCode {
     let cli = Cli::parse();
     cli.command.start_logging();
-    command::run(cli).await
+    let runtime = tokio::runtime::Runtime::new().expect("the system can start threads");
+    let exit_code = runtime.block_on(command::run(cli));
+    runtime.shutdown_timeout(THREADS_END_WITHIN);
+    exit_code
 }

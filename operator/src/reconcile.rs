@@ -298,6 +298,13 @@ async fn apply(
     let mut growth_refusals = Vec::new();
     let (mut set_is_unseen, mut wrote_secrets, mut access_failure) = (false, false, None);
     still_leading(context)?;
+    Box::pin(apply::tell_last_resorts(
+        &context.admin,
+        &valid.name,
+        observed,
+        &plan.last_resorts,
+    ))
+    .await;
     if plan.disown_claims {
         refusals.note(disown_claims(client, &valid.name, &valid.uid).await)?;
     }

@@ -251,3 +251,34 @@ tests:
             exp_annotations:
               summary: "the archive of c is 40m 0s behind"
               description: "That is more than half of the retention of changes. Beyond the retention, the archive has a gap until the next backup. The condition Archiving of the schedule says why it lags."
+  - name: a member that cannot work is named with its cause
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_impaired{namespace="n", cluster="c", pod="c-0", cause="isolated"}', values: '0 1 0 0'}
+      - {series: 'kotoba_impaired{namespace="n", cluster="c", pod="c-1", cause="stalled_disk"}', values: '0 0 1 0'}
+      - {series: 'kotoba_impaired{namespace="n", cluster="c", pod="c-2", cause="copied_disk"}', values: '0 0 0 1'}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: KotobaDiskStalled, exp_alerts: []}
+      - {eval_time: 2m, alertname: KotobaDiskCopied, exp_alerts: []}
+      - {eval_time: 3m, alertname: KotobaMemberIsolated, exp_alerts: []}
+      - eval_time: 1m
+        alertname: KotobaMemberIsolated
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: n, cluster: c, pod: c-0}
+            exp_annotations:
+              summary: "c-0 of c cannot reach the other members in time"
+              description: "Check its network and its processors, and whether the others run. It resumes by itself."
+      - eval_time: 2m
+        alertname: KotobaDiskStalled
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: n, cluster: c, pod: c-1}
+            exp_annotations:
+              summary: "the disk of c-1 of c hangs or has failed"
+              description: "Check its volume, and stop no other member meanwhile. Its /readyz says whether it needs a restart."
+      - eval_time: 3m
+        alertname: KotobaDiskCopied
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: n, cluster: c, pod: c-2}
+            exp_annotations:
+              summary: "the disk of c-2 of c does not belong with the others"
+              description: "A single older disk is repaired by itself. Otherwise `kotoba health` names the rescue."

@@ -144,3 +144,25 @@ groups:
         annotations:
           summary: "the certificate that clients of {{ $labels.cluster }} see expires within two weeks, or has expired"
           description: "The operator renews its own four months before, unless the cluster is paused; one of spec.tls.clients.secretName is renewed by its owner. Members reach each other all the same."
+  # A member judges itself only after a fault has lasted for some seconds, so these alerts need no further delay.
+  - name: kotoba-impairments
+    interval: 10s
+    rules:
+      - alert: KotobaMemberIsolated
+        expr: max by (namespace, cluster, pod) (kotoba_impaired{cause=~"isolated|slow"}) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.pod }} of {{ $labels.cluster }} cannot reach the other members in time"
+          description: "Check its network and its processors, and whether the others run. It resumes by itself."
+      - alert: KotobaDiskStalled
+        expr: max by (namespace, cluster, pod) (kotoba_impaired{cause=~"stalled_disk|stopped_catalogue"}) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "the disk of {{ $labels.pod }} of {{ $labels.cluster }} hangs or has failed"
+          description: "Check its volume, and stop no other member meanwhile. Its /readyz says whether it needs a restart."
+      - alert: KotobaDiskCopied
+        expr: max by (namespace, cluster, pod) (kotoba_impaired{cause="copied_disk"}) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "the disk of {{ $labels.pod }} of {{ $labels.cluster }} does not belong with the others"
+          description: "A single older disk is repaired by itself. Otherwise `kotoba health` names the rescue."

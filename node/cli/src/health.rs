@@ -27,10 +27,9 @@ pub(super) async fn run(
     client: &ClientArgs,
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
-    let cluster = client.connect()?;
+    let (cluster, status) = crate::majority::status(client).await?;
     let mut health = cluster.check_health().await?;
     if health.is_healthy {
-        let status = cluster.get_status().await?;
         let others = status
             .all_members()
             .filter(|member| member.state() != MemberState::Removed);

@@ -20,6 +20,7 @@ mod health;
 mod hint;
 mod history;
 mod issuer;
+mod majority;
 mod member;
 mod node;
 mod path;

@@ -41,7 +41,7 @@ pub(super) async fn run(
     client: &ClientArgs,
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
-    let status = client.connect()?.get_status().await?;
+    let (_, status) = crate::majority::status(client).await?;
     Ok(print(&status, args.partitions, output)?)
 }
 

@@ -40,9 +40,10 @@ fn record(answer: &WhoAmIResponse) -> Record {
         .field("peer_address", answer.peer_address.as_str())
         .field("disk_id", answer.disk_id.as_str())
         .field("version", answer.version.as_str());
-    match answer.refused.as_str() {
-        "" => record,
-        reason => record.field("refused", reason),
+    match (answer.refused.as_str(), answer.impairment.as_str()) {
+        ("", "") => record,
+        ("", impairment) => record.field("impairment", impairment),
+        (reason, _) => record.field("refused", reason),
     }
 }
 

@@ -199,7 +199,7 @@ impl Gateway {
                 settled => return settled,
             };
             let jittered = pause.mul_f64(rand::rng().random_range(0.5..1.5));
-            if Instant::now() + jittered >= standing.deadline {
+            if Instant::now() + jittered >= standing.deadline || self.coordinator.partitions().is_isolated() {
                 return Err(error);
             }
             sleep(jittered).await;

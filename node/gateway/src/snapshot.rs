@@ -32,6 +32,13 @@ pub struct Reading {
     pub max_staleness: Option<Duration>,
 }
 
+impl Reading {
+    /// Returns false if a member can choose the snapshot from what it knows.
+    pub fn needs_majority(&self) -> bool {
+        self.level == Level::Strong && self.as_of.is_none()
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Level {
     Strong,

@@ -37,6 +37,7 @@ pub use groups::{
     DiskUsage, Groups, GroupsConfig, OpenError, RebuildError, RetireError, StartError, StoppedDisk, StoppedReplica,
     change_last_value,
 };
+pub use log::{LogPosition, LogPositions};
 pub use seconds::Seconds;
 pub use settings::{GroupSettings, MAX_PROPOSAL_BYTES, Settings};
 pub use store::StateView;

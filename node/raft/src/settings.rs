@@ -152,6 +152,8 @@ impl GroupSettings {
             enable_leader_restore: Some(false),
             // Else a leader without a majority keeps renewing the leases of those it still reaches (openraft#2080).
             quorum_loss_probe_interval: Some(2 * millis(self.election_timeout_max)),
+            // A member with an older disk has lost entries that it acknowledged. It does not vote until it has them again.
+            allow_log_reversion: Some(true),
             backoff: Some(UNREACHABLE_BACKOFF.to_owned()),
             ..Config::default()
         };

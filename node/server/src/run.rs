@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use kotoba_raft::Groups;
 use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
-use tracing::{error, info};
+use tracing::{error, info, warn};
 
 use crate::access::Authorizer;
 use crate::config::{BoltListen, Config};
@@ -17,12 +18,15 @@ use crate::discovery;
 use crate::listen::{Ports, open_bolt, raise_open_files, serve_http};
 use crate::member::Process;
 use crate::metrics::Metrics;
-use crate::services::{Web, serve_clients, serve_peers};
+use crate::services::{TRANSACTIONS_END_WITHIN, Web, serve_clients, serve_peers};
 
 /// Leaders get this long to hand over; those that have not by then are missed for an election's time.
 const HAND_OVER_WITHIN: Duration = Duration::from_secs(2);
 /// Requests under way get this long to end before the connections are closed.
 const SHUTDOWN_WITHIN: Duration = Duration::from_secs(2);
+/// A stop leaves out the last checkpoints if a sync has hung for this long. The log has all that was acknowledged.
+const HUNG_AFTER: Duration = Duration::from_secs(5);
+const LOOK_AT_DISK_EVERY: Duration = Duration::from_millis(250);
 
 /// Runs one member until a signal, or until its disk fails.
 pub async fn serve(config: Config) -> anyhow::Result<()> {
@@ -58,6 +62,7 @@ pub struct Member {
     /// Where it serves Bolt, if it does.
     pub bolt: Option<SocketAddr>,
     for_clients: Servers,
+    for_drivers: Servers,
     for_others: Servers,
 }
 
@@ -102,7 +107,8 @@ impl Member {
                 process.clients_cancel.clone(),
             ));
             let (web, drivers) = Web::new(authorizer, metrics, bolt_port)?;
-            for_clients.spawn(drivers);
+            let mut for_drivers = Servers::new();
+            for_drivers.spawn(drivers);
             for_others.spawn(serve_http(
                 ports.http,
                 process.certificates.clone(),
@@ -117,6 +123,7 @@ impl Member {
                 process,
                 bolt,
                 for_clients,
+                for_drivers,
                 for_others,
             })
         })
@@ -129,24 +136,36 @@ impl Member {
         }
         // What they asked for may wait for what members send.
         self.process.clients_cancel.cancel();
-        end(&mut self.for_clients).await;
+        tokio::join!(
+            end(&mut self.for_clients, SHUTDOWN_WITHIN),
+            end(&mut self.for_drivers, TRANSACTIONS_END_WITHIN + SHUTDOWN_WITHIN)
+        );
         self.process.cancel.cancel();
         if let Some(running) = self.process.started() {
             running.groups.end_lanes().await;
         }
-        end(&mut self.for_others).await;
+        end(&mut self.for_others, SHUTDOWN_WITHIN).await;
         if let Some(running) = self.process.started() {
             for (_, local) in running.partitions.all() {
                 local.leader.stop();
             }
-            running.groups.shutdown().await;
+            tokio::select! {
+                () = running.groups.shutdown() => {}
+                () = disk_hangs(&running.groups) => warn!("the disk hangs, so the stores are not closed"),
+            }
         }
         info!("stopped");
     }
 }
 
+async fn disk_hangs(groups: &Groups) {
+    while groups.log_busy_for() < HUNG_AFTER {
+        tokio::time::sleep(LOOK_AT_DISK_EVERY).await;
+    }
+}
+
 /// Waits for the requests that cancelled servers have under way.
-async fn end(servers: &mut Servers) {
+async fn end(servers: &mut Servers, within: Duration) {
     let ended = async {
         while let Some(ended) = servers.join_next().await {
             if let Ok(Err(error)) = ended {
@@ -154,7 +173,7 @@ async fn end(servers: &mut Servers) {
             }
         }
     };
-    if tokio::time::timeout(SHUTDOWN_WITHIN, ended).await.is_err() {
+    if tokio::time::timeout(within, ended).await.is_err() {
         info!("requests that did not end in time are cut off");
         servers.abort_all();
     }

@@ -1,9 +1,10 @@
 //! Older and second copies of a member's data directory: found out before they take anything back.
 
 use std::fs;
-use std::time::Duration;
+use std::path::Path;
 
 use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::health_says;
 use kotoba_harness::disks::{copy, copy_crash_image};
 use kotoba_harness::graph::{create_node, find_nodes};
 use kotoba_harness::settings::Pace;
@@ -44,13 +45,10 @@ fn an_older_copy_of_a_disk_takes_no_acknowledged_write_back() {
         fs::rename(&backup, cluster.data_dir(2)).unwrap();
         cluster.start(1).await;
         cluster.start(2).await;
-        let told = refused(&cluster, 2).await;
-        assert!(
-            told.contains("an older or a second copy of the directory of member 2"),
-            "{told}"
-        );
+        health_says(&cluster, false, "its disk is an older copy, which cannot be repaired").await;
+        assert!(cluster.host(1).process.ready().is_err());
 
-        // What is said to be done helps.
+        // The newer copy still starts.
         cluster.stop(2).await;
         fs::remove_dir_all(cluster.data_dir(2)).unwrap();
         fs::rename(&newer, cluster.data_dir(2)).unwrap();
@@ -60,46 +58,69 @@ fn an_older_copy_of_a_disk_takes_no_acknowledged_write_back() {
     });
 }
 
-/// The count of marks that a member's disk has had, and the one that another member knows of.
-fn marks(cluster: &Cluster, member: u64, other: u64) -> (u64, u64) {
-    let of = |member| -> serde_json::Value {
-        let file = fs::read(cluster.data_dir(member).join("marks.json")).unwrap();
-        serde_json::from_slice(&file).unwrap()
-    };
-    let count = |value: &serde_json::Value| value["count"].as_u64().unwrap_or_default();
-    (
-        count(&of(member)["own"]),
-        count(&of(other)["others"][member.to_string()]),
-    )
+fn put_in_place(cluster: &Cluster, member: u64, directory: &Path) {
+    fs::remove_dir_all(cluster.data_dir(member)).unwrap();
+    fs::rename(directory, cluster.data_dir(member)).unwrap();
+    cluster.machine(member).mount(directory.parent().unwrap());
 }
 
-/// As a snapshot of its volume is: the member was not started again after it.
+/// Member 2 loses a write that only members 1 and 2 have. Members 2 and 3 would be a majority without it.
 #[test]
-fn a_copy_that_was_made_of_a_running_members_disk_takes_nothing_back() {
+fn a_disk_that_has_lost_one_write_does_not_vote_until_it_has_it_again() {
     simulate(async {
-        let pace = Pace {
-            mark_every: Duration::from_millis(50),
-            ..Pace::default()
-        };
-        let mut cluster = Cluster::with(pace, 3, 1).await;
+        let mut cluster = Cluster::with(Pace::default(), 3, 1).await;
+        cluster.stop(3).await;
         let backup = cluster.data_dir(2).with_extension("backup");
         copy_crash_image(&cluster.data_dir(2), &backup);
-        let (before, _) = marks(&cluster, 2, 1);
+        let client = cluster.client();
+        client.execute_operation(create_node("Paid", [])).await.unwrap();
+        cluster.crash(2).await;
+        put_in_place(&cluster, 2, &backup);
+        cluster.start(2).await;
+        health_says(&cluster, false, "its disk is an older copy").await;
+
+        // Only the disk itself knows now that it is older.
+        cluster.stop(1).await;
+        cluster.restart(2).await;
+        cluster.start(3).await;
+        health_says(&cluster, false, "its disk is from a later moment than that of member 2").await;
+        assert!(cluster.host(3).process.ready().is_err());
+
+        cluster.start(1).await;
+        health_says(&cluster, true, "healthy").await;
+        cluster.crash(1).await;
+        client.execute_operation(create_node("Paid", [])).await.unwrap();
+        assert_eq!(client.count(find_nodes("Paid", [])).await.unwrap(), 2);
+    });
+}
+
+#[test]
+fn a_newer_disk_stays_out_of_a_cluster_that_has_continued_from_older_ones() {
+    simulate(async {
+        let mut cluster = Cluster::with(Pace::default(), 3, 1).await;
+        let backups = [1, 2].map(|member| (member, cluster.data_dir(member).with_extension("backup")));
+        for (member, backup) in &backups {
+            copy_crash_image(&cluster.data_dir(*member), backup);
+        }
         cluster
             .client()
-            .execute_operation(create_node("Paid", []))
+            .execute_operation(create_node("Lost", []))
             .await
             .unwrap();
-        until("a later mark that another member knows of", || async {
-            let marks = marks(&cluster, 2, 1);
-            ensure(marks.1 > before, || format!("{marks:?}"))
-        })
-        .await;
-        cluster.stop(2).await;
-        fs::remove_dir_all(cluster.data_dir(2)).unwrap();
-        fs::rename(&backup, cluster.data_dir(2)).unwrap();
-        cluster.start(2).await;
-        refused(&cluster, 2).await;
+        cluster.agree().await;
+        cluster.crash_all(&[1, 2, 3]).await;
+        for (member, backup) in &backups {
+            put_in_place(&cluster, *member, backup);
+            cluster.start(*member).await;
+        }
+        cluster.ready().await;
+
+        cluster.start(3).await;
+        health_says(&cluster, false, "continued from an older copy").await;
+        let client = cluster.client();
+        client.execute_operation(create_node("Later", [])).await.unwrap();
+        assert_eq!(client.count(find_nodes("Lost", [])).await.unwrap(), 0);
+        assert!(cluster.host(3).process.ready().is_err());
     });
 }
 

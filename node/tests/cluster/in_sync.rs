@@ -3,9 +3,12 @@
 use std::time::Duration;
 
 use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::health_says;
 use kotoba_harness::settings::Pace;
 use kotoba_harness::simulation::simulate;
 use kotoba_harness::wait::{ensure, until};
+use kotoba_proto::v1::SetLastResortRequest;
+use kotoba_state::ids::MemberId;
 
 use crate::changes::workload::execute;
 use crate::full_disk::probe;
@@ -53,5 +56,24 @@ fn a_member_that_receives_a_snapshot_is_ready_only_when_another_can_be_spared() 
         )
         .await
         .unwrap();
+    });
+}
+
+#[test]
+fn an_isolated_member_is_ready_only_while_it_is_told_to_be_the_last_resort() {
+    simulate(async {
+        let cluster = Cluster::with(Pace::default(), 3, 1).await;
+        probe_says(&cluster, 3, "200 OK").await;
+        for _ in 0..2 {
+            cluster.links.isolate(MemberId(3));
+            probe_says(&cluster, 3, "this member cannot work: it cannot reach a majority").await;
+            health_says(&cluster, false, "member 3").await;
+            let request = SetLastResortRequest { last_resort: true };
+            cluster.admin(3).set_last_resort(request).await.unwrap();
+            probe_says(&cluster, 3, "ok, but it cannot reach a majority").await;
+
+            cluster.links.heal();
+            health_says(&cluster, true, "healthy").await;
+        }
     });
 }

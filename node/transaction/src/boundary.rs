@@ -181,6 +181,10 @@ pub trait Partitions: Send + Sync + 'static {
     fn may_be_far_from_leaders(&self) -> bool {
         false
     }
+    /// Returns whether this member has lost its contact with a majority, so that a client should turn to another member.
+    fn is_isolated(&self) -> bool {
+        false
+    }
     /// Tells that the copy of a partition on a member, or on this one, is not what was written, so that it is rebuilt.
     fn report_damage(&self, _partition: PartitionId, _member: Option<MemberId>) {}
     /// Returns this member's replica of a partition.

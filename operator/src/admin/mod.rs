@@ -101,6 +101,18 @@ impl Admin {
         call(self, target, Port::Users, set).await.map(drop)
     }
 
+    pub async fn set_last_resort(
+        &self,
+        target: &Target,
+        last_resort: bool,
+    ) -> Result<v1::SetLastResortResponse, CallError> {
+        call(self, target, Port::Peer, async |channel| {
+            let mut client = v1::admin_service_client::AdminServiceClient::new(channel);
+            client.set_last_resort(v1::SetLastResortRequest { last_resort }).await
+        })
+        .await
+    }
+
     pub async fn rebalance(&self, target: &Target) -> Result<v1::RebalanceResponse, CallError> {
         call(self, target, Port::Peer, async |channel| {
             let mut client = v1::admin_service_client::AdminServiceClient::new(channel);

@@ -113,6 +113,17 @@ pub struct Config {
     #[schemars(range(min = 0, max = 31536000))]
     pub scrub_interval_s: Option<i64>,
 
+    /// Time after which a member ends if a sync of its log hangs, in seconds. Default 120.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 10, max = 86400))]
+    pub stall_timeout_s: Option<i64>,
+
+    /// Time after which a driver gives up a member that has fallen silent, in seconds. Default 6 for three or more
+    /// members, 10 with regions, and otherwise 120.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 3, max = 86400))]
+    pub receive_timeout_s: Option<i64>,
+
     /// Maximum number of rows that one query may return. Default 10000000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1))]
@@ -211,7 +222,7 @@ const MOST_MIB: i64 = 1_048_576;
 
 impl Config {
     /// All settings that count something, set or not.
-    pub fn numbers(&self) -> [Number; 16] {
+    pub fn numbers(&self) -> [Number; 18] {
         let number = |field, variable, value, least, most| Number {
             field,
             variable,
@@ -290,6 +301,20 @@ impl Config {
                 self.scrub_interval_s,
                 0,
                 YEAR_S,
+            ),
+            number(
+                "stallTimeoutS",
+                "KOTOBA_STALL_TIMEOUT_S",
+                self.stall_timeout_s,
+                10,
+                86_400,
+            ),
+            number(
+                "receiveTimeoutS",
+                "KOTOBA_RECEIVE_TIMEOUT_S",
+                self.receive_timeout_s,
+                3,
+                86_400,
             ),
             number(
                 "queryMaxRows",

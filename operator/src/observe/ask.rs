@@ -189,6 +189,9 @@ fn process(peer_address: &str, answer: v1::WhoAmIResponse) -> Process {
         version: answer.version,
         certificates: Some(answer.certificates).filter(|digest| !digest.is_empty()),
         refused: Some(answer.refused).filter(|reason| !reason.is_empty()),
+        impairment: Some(answer.impairment).filter(|reason| !reason.is_empty()),
+        is_isolated: answer.isolated,
+        is_last_resort: answer.last_resort,
     })
 }
 
@@ -196,7 +199,7 @@ async fn ask_status(admin: &Admin, name: &ClusterName, observed: &Observed, clus
     let mut members: Vec<(u32, bool)> = observed
         .identities()
         .filter(|(_, identity)| identity.belongs_to(cluster_id))
-        .map(|(slot, identity)| (slot, identity.ready))
+        .map(|(slot, identity)| (slot, identity.ready && identity.impairment.is_none()))
         .collect();
     members.sort_by_key(|(slot, ready)| (!ready, *slot));
     let mut found = Database::NotAsked;

@@ -334,6 +334,12 @@ pub struct Identity {
     pub version: String,
     /// Why it takes no part in its cluster, and what to do, in its own words.
     pub refused: Option<String>,
+    /// Why it cannot work although it takes part, and what to do, in its own words.
+    pub impairment: Option<String>,
+    /// It has lost its contact with a majority.
+    pub is_isolated: bool,
+    /// It was told to stay in the Service although it is isolated.
+    pub is_last_resort: bool,
     /// The digest of those that it has loaded.
     pub certificates: Option<String>,
 }

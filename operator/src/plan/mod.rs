@@ -13,6 +13,7 @@ mod drift;
 mod founding;
 mod growth;
 mod issuers;
+mod last_resort;
 mod marks;
 mod migration;
 mod moves;
@@ -41,6 +42,7 @@ pub use certificates::{CertificateStep, hosts, is_due, users_certificate};
 pub use changes::{ChangePlan, FollowJob};
 pub use drift::{Drift, drift};
 pub use issuers::{IssuerPlan, listed_issuer};
+pub use last_resort::LastResort;
 pub use migration::{MigrationStep, is_migrating, migration_state};
 pub use occupant::{Occupant, occupant};
 pub use places::{Places, seen_in};
@@ -88,6 +90,7 @@ pub struct Plan {
     pub hold_objects: bool,
     /// The services for clients have no endpoints.
     pub is_closed: bool,
+    pub last_resorts: Vec<LastResort>,
     pub restore_job: RestoreJob,
     pub migration: MigrationStep,
     pub certificates: CertificateStep,
@@ -341,6 +344,7 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         || changes.is_waiting
         || issuers.is_waiting
         || budget::is_closed(observed)
+        || observed.identities().any(|(_, identity)| identity.impairment.is_some())
     {
         true => RECHECK_WHILE_MOVING,
         false => RECHECK_AT_REST,
@@ -362,6 +366,7 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         disown_claims: observed.has_owned_claims(),
         replicas: replicas(cluster, observed, slots),
         is_closed,
+        last_resorts: last_resort::changes(observed),
         restore_job: recovery::job(cluster, observed),
         migration: migration::step(cluster, observed),
         hold_objects,

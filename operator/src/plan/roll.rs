@@ -17,7 +17,10 @@ const PATIENCE_S: i32 = 60;
 /// An outdated pod that does nothing for the database; it may go at once, whatever else is going on.
 pub(super) fn broken(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Option<Next> {
     let catalogue = observed.database.catalogue().filter(|catalogue| catalogue.linearizable);
-    let nobody_serves = catalogue.is_none() && observed.slots.keys().all(|slot| !is_ready(observed, *slot));
+    // Isolated members are unready because of each other, and a restart would end their Eventual reads too.
+    let nobody_serves = catalogue.is_none()
+        && observed.slots.keys().all(|slot| !is_ready(observed, *slot))
+        && !observed.identities().any(|(_, identity)| identity.is_isolated);
     // A process that runs may only be slow: it has its time, and so has each that was started before the next is stopped.
     let patience = i64::from(cluster.update.min_ready_seconds.max(PATIENCE_S));
     let mut pods = observed.slots.values().filter_map(|seen| seen.pod.as_ref());

@@ -6,7 +6,8 @@ use super::verdict::Verdict;
 use super::volumes;
 use super::{REFUSED, View};
 use super::{
-    changes, connection, copies, hosts, operation, progress, protection, read_replicas, regions, security, stuck,
+    changes, connection, copies, hosts, impairments, operation, progress, protection, read_replicas, regions, security,
+    stuck,
 };
 use crate::apply::{Done, StepOutcome};
 use crate::crd::{ConditionStatus, ConditionType, Health, MemberState, MemberSummary, RecoveryState};
@@ -378,6 +379,9 @@ fn degraded(view: &View<'_>) -> Verdict {
     }
     if let Some(message) = hosts::lost(view) {
         return Verdict::yes("NodeLost", message);
+    }
+    if let Some(message) = impairments::describe(view) {
+        return Verdict::yes("MemberImpaired", message);
     }
     let down = members_down(view);
     if !down.is_empty() {

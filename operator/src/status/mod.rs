@@ -7,6 +7,7 @@ mod connection;
 mod copies;
 mod due;
 mod hosts;
+mod impairments;
 mod issuers;
 mod members;
 mod notices;

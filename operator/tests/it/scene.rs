@@ -340,6 +340,7 @@ fn process(number: u32, words: &Words<'_>) -> Process {
         membership,
         version: "1".into(),
         refused: words.pairs.get("refused").map(|reason| reason.replace('_', " ")),
+        ..Identity::default()
     })
 }
 

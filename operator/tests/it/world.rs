@@ -574,7 +574,7 @@ impl World {
     }
 
     fn report_readiness(&self, pod: &str) {
-        let ready = if self.database.state().is_ready(pod) {
+        let ready = if self.database.state().passes_probe(pod) {
             "True"
         } else {
             "False"

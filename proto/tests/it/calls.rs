@@ -164,6 +164,12 @@ impl PeerService for Member {
     async fn tell_mark(&self, _: Request<TellMarkRequest>) -> Result<Response<TellMarkResponse>, Status> {
         Err(Status::unimplemented("not in this test"))
     }
+    async fn get_log_ends(
+        &self,
+        _: Request<kotoba_proto::v1::GetLogEndsRequest>,
+    ) -> Result<Response<kotoba_proto::v1::GetLogEndsResponse>, Status> {
+        Err(Status::unimplemented("not in this test"))
+    }
     async fn pass_on(&self, _: Request<PassOnRequest>) -> Result<Response<PassOnResponse>, Status> {
         Err(Status::unimplemented("not in this test"))
     }

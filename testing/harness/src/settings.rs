@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use kotoba_cluster::catalogue::membership::MembershipConfig;
 use kotoba_import::Sources;
-use kotoba_node::config::{Config, IntegrityConfig, MARK_EVERY, SecurityConfig, Settings, Timing};
+use kotoba_node::config::{Config, IntegrityConfig, SecurityConfig, Settings, Timing};
 use kotoba_raft::Settings as RaftSettings;
 
 use crate::links::Links;
@@ -23,7 +23,6 @@ pub struct Pace {
     /// Unlike the product, tests spread their leaders by default, so that their transactions cross members.
     pub gather_leaders: Option<bool>,
     pub integrity: IntegrityConfig,
-    pub mark_every: Duration,
     pub state_cache_bytes: usize,
     pub remote_cache: bool,
     pub neo4j_version: &'static str,
@@ -52,7 +51,6 @@ impl Default for Pace {
             membership: MembershipConfig::default(),
             gather_leaders: Some(false),
             integrity: IntegrityConfig::default(),
-            mark_every: MARK_EVERY,
             state_cache_bytes: 32 << 20,
             remote_cache: true,
             neo4j_version: "auto",
@@ -113,7 +111,6 @@ impl Pace {
                 ..self.membership.clone()
             },
             integrity: self.integrity.clone(),
-            mark_every: self.mark_every,
             security: SecurityConfig {
                 tls_dir: self.security.tls_dir.as_ref().map(|all| all.join(name)),
                 ..self.security.clone()

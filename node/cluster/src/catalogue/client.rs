@@ -17,12 +17,15 @@ use kotoba_transaction::clock::WallClock;
 use super::local::LocalCatalogue;
 use super::timeline::Timeline;
 use crate::peers::clients::PeerClients;
+use crate::peers::isolation::ISOLATED;
 
 /// The catalogue could not be changed in time.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum MetaError {
     #[error("no leader of the meta group answered within {0:?}: are a majority of the meta voters running?")]
     NoLeader(Duration),
+    #[error("no leader of the meta group answered: {ISOLATED}")]
+    Isolated,
     #[error("the meta leader's answer is not understood: {0}")]
     Answer(String),
 }
@@ -91,6 +94,9 @@ impl MetaClient {
                         let answer = Answer::decode(&answer).map_err(|cause| MetaError::Answer(cause.to_string()))?;
                         return Ok((answer, index));
                     }
+                }
+                if self.peers.isolation.ends_waiting().await {
+                    return Err(MetaError::Isolated);
                 }
                 search.get_or_insert_with(|| self.search()).pause().await;
             }

@@ -19,6 +19,8 @@ use tonic::client::GrpcService;
 use tonic::codegen::StdError;
 use tonic::transport::{Channel, Endpoint};
 
+use super::isolation::Isolation;
+
 /// The largest message between members: a page of 4 MiB, with room for its frame.
 pub const MAX_MESSAGE_BYTES: usize = 16 << 20;
 /// The version of everything that members send each other.
@@ -41,6 +43,7 @@ pub enum DialError {
 
 /// The channels to all peers.
 pub struct PeerClients {
+    pub isolation: Isolation,
     cluster_id: String,
     me: MemberId,
     addresses: Arc<dyn PeerAddresses>,
@@ -62,6 +65,7 @@ impl PeerClients {
         call_timeout: Duration,
     ) -> Self {
         PeerClients {
+            isolation: Isolation::default(),
             cluster_id,
             me,
             addresses,

@@ -35,10 +35,13 @@ pub use self::damage::Damage;
 pub use self::local::{LocalPartition, LocalPartitions};
 use crate::catalogue::local::LocalCatalogue;
 use crate::peers::clients::PeerClients;
+use crate::peers::isolation::ISOLATED;
 use crate::peers::relay::NoAnswer;
 
 /// Longer than an election takes, so that a change of leader is waited out here and not by the client.
 const FIND_LEADER_FOR: Duration = Duration::from_secs(10);
+/// An isolated member waits this long for an answer. A leader that it can still reach gives one sooner.
+const PATIENCE_IN_ISOLATION: Duration = Duration::from_secs(1);
 
 /// Finds and asks the leaders of partitions.
 pub struct Router {
@@ -220,6 +223,11 @@ impl Router {
 impl Partitions for Router {
     async fn call(&self, partition: PartitionId, request: Request) -> Result<Reply, CallError> {
         let again = may_be_done_twice(&request);
+        let isolation = &self.peers.isolation;
+        // A commit that is not sent has a known outcome.
+        if !again && isolation.ends_waiting().await {
+            return Err(CallError::Unavailable(ISOLATED.to_owned()));
+        }
         let deadline = Instant::now() + FIND_LEADER_FOR;
         let mut search = None;
         let mut last = String::new();
@@ -232,7 +240,9 @@ impl Partitions for Router {
                     continue;
                 }
                 asked.push(member);
-                match self.attempt(member, partition, &request).await {
+                let attempt =
+                    isolation.unless_isolated(PATIENCE_IN_ISOLATION, self.attempt(member, partition, &request));
+                match attempt.await.unwrap_or_else(|| Attempt::Unknown(ISOLATED.to_owned())) {
                     Attempt::Answered(reply) => {
                         self.hint(partition, Some(member));
                         return Ok(reply);
@@ -251,6 +261,9 @@ impl Partitions for Router {
             if self.layout().has_ended(partition) {
                 self.hint(partition, None);
                 return Err(Failure::Ended(partition).into());
+            }
+            if isolation.ends_waiting().await {
+                return Err(CallError::Unavailable(ISOLATED.to_owned()));
             }
             search.get_or_insert_with(|| self.search(partition)).pause().await;
         }
@@ -294,6 +307,10 @@ impl Partitions for Router {
     fn may_be_far_from_leaders(&self) -> bool {
         let catalogue = self.catalogue.get();
         catalogue.has_regions() || catalogue.is_read_replica(self.peers.me())
+    }
+
+    fn is_isolated(&self) -> bool {
+        self.peers.isolation.is_isolated()
     }
 
     fn report_damage(&self, partition: PartitionId, member: Option<MemberId>) {

@@ -20,6 +20,8 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
 
 use crate::catalogue::client::MetaClient;
+use crate::peers::clients::PeerClients;
+use crate::peers::isolation::ISOLATED;
 use crate::router::Router;
 use crate::timestamps::oracle::{MAX_PER_REQUEST, Oracle, Proof};
 use crate::timestamps::votes::Votes;
@@ -46,6 +48,7 @@ type Answer = oneshot::Sender<Result<Timestamp, TimestampError>>;
 #[derive(Clone)]
 pub struct TimestampSource {
     oracle: Oracle,
+    peers: Arc<PeerClients>,
     to_write: mpsc::Sender<Answer>,
     to_read: mpsc::Sender<Answer>,
     latest: Arc<Latest>,
@@ -85,8 +88,30 @@ impl TimestampSource {
             to_write: start(false),
             to_read: start(true),
             oracle,
+            peers: router.peers.clone(),
             latest,
         }
+    }
+
+    /// Returns the time since this member last got a timestamp. That is its latest proof of contact with a majority.
+    pub fn age_of_latest(&self) -> Duration {
+        self.latest.age()
+    }
+
+    /// Asks for a timestamp, even if the member is isolated. A success shows in [`Self::age_of_latest`].
+    pub async fn probe(&self) {
+        let _ = take_from(&self.to_read).await;
+    }
+
+    async fn take_unless_isolated(&self, requests: &mpsc::Sender<Answer>) -> Result<Timestamp, CallError> {
+        let isolation = &self.peers.isolation;
+        // The requests of an isolated member would only fill the queue.
+        let taken = if isolation.ends_waiting().await {
+            None
+        } else {
+            isolation.unless_isolated(Duration::ZERO, take_from(requests)).await
+        };
+        taken.unwrap_or_else(|| Err(CallError::Unavailable(ISOLATED.to_owned())))
     }
 }
 
@@ -106,19 +131,22 @@ impl Latest {
         self.timestamp.fetch_max(last.0, Ordering::AcqRel);
     }
 
+    fn age(&self) -> Duration {
+        let had = Duration::from_millis(self.at_ms.load(Ordering::Acquire));
+        self.started.elapsed().saturating_sub(had)
+    }
+
     /// The newest timestamp, if it was had within [`RECENT`].
     fn recent(&self) -> Option<Timestamp> {
         let timestamp = Timestamp(self.timestamp.load(Ordering::Acquire));
-        let had = Duration::from_millis(self.at_ms.load(Ordering::Acquire));
-        let fresh = self.started.elapsed().saturating_sub(had) < RECENT;
-        (timestamp.0 > 0 && fresh).then_some(timestamp)
+        (timestamp.0 > 0 && self.age() < RECENT).then_some(timestamp)
     }
 }
 
 #[async_trait]
 impl Timestamps for TimestampSource {
     async fn take(&self) -> Result<Timestamp, CallError> {
-        take_from(&self.to_write).await
+        self.take_unless_isolated(&self.to_write).await
     }
 
     async fn take_to_read(&self) -> Result<Timestamp, CallError> {
@@ -127,7 +155,7 @@ impl Timestamps for TimestampSource {
                 self.latest.note(timestamp);
                 Ok(timestamp)
             }
-            None => take_from(&self.to_read).await,
+            None => self.take_unless_isolated(&self.to_read).await,
         }
     }
 

@@ -18,6 +18,7 @@ pub use leadership::Leadership;
 use leadership::LedSince;
 use lease::Lease;
 pub use membership::MembershipError;
+use observe::StuckFollowers;
 pub use observe::{GroupObservation, ReplicaProgress};
 use openraft::async_runtime::watch::WatchReceiver;
 use openraft::errors::{ForwardToLeader, RaftError};
@@ -74,6 +75,7 @@ struct Inner {
     byte_budget: Arc<Semaphore>,
     leadership: watch::Receiver<Leadership>,
     led_since: Arc<LedSince>,
+    stuck_followers: StuckFollowers,
     lease: Lease,
     votes_from: Option<Instant>,
     /// One membership change at a time, from its first entry to its last.
@@ -145,6 +147,7 @@ impl Group {
             byte_budget,
             leadership,
             led_since,
+            stuck_followers: StuckFollowers::default(),
             lease,
             votes_from,
             membership_turn: Arc::new(Semaphore::new(1)),
@@ -209,6 +212,7 @@ impl Group {
             log: self.inner.log.clone(),
             holds: self.inner.holds.clone(),
             pulse: self.inner.pulse.clone(),
+            abstention: self.inner.transport.abstention.clone(),
             votes_from: self.inner.votes_from,
         }
     }
@@ -225,7 +229,7 @@ impl Group {
     }
 
     /// Why Raft no longer runs; `None` while it does.
-    fn stop_reason(&self) -> Option<String> {
+    pub fn stop_reason(&self) -> Option<String> {
         if let Some(reason) = self.inner.state.failure() {
             return Some(reason.to_owned());
         }

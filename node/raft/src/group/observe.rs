@@ -1,6 +1,7 @@
 //! What one replica knows of its group, for placement, for status and for metrics.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Mutex;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -9,6 +10,7 @@ use openraft::async_runtime::watch::WatchReceiver;
 use openraft::{Instant, RaftMetrics};
 
 use super::Group;
+use crate::lock::lock;
 use crate::log::ReplicaLogHandle;
 use crate::types::{LeaderId, LogId, TypeConfig};
 
@@ -21,6 +23,29 @@ pub struct ReplicaProgress {
     pub silent_ms: Option<u64>,
     /// The bytes of the applied entries that the replica lacks. It is `u64::MAX` if the replica needs a snapshot.
     pub lag_bytes: u64,
+    /// For how many milliseconds it has been seen to lack entries without taking any, although it may answer heartbeats.
+    pub stuck_ms: u64,
+}
+
+/// The followers that lacked entries when they were last observed, each with its matched index and the time since it has had it.
+#[derive(Default)]
+pub struct StuckFollowers(Mutex<BTreeMap<ReplicaId, (u64, std::time::Instant)>>);
+
+impl StuckFollowers {
+    /// Fills in [`ReplicaProgress::stuck_ms`].
+    fn measure(&self, last_log_index: u64, progress: &mut BTreeMap<ReplicaId, ReplicaProgress>) {
+        let mut lacking = lock(&self.0);
+        let before = std::mem::take(&mut *lacking);
+        for (replica, progress) in progress {
+            let Some(matched) = progress.matched_index.filter(|matched| *matched < last_log_index) else {
+                continue;
+            };
+            let unchanged = before.get(replica).filter(|(earlier, _)| *earlier == matched);
+            let since = unchanged.map_or_else(std::time::Instant::now, |(_, since)| *since);
+            progress.stuck_ms = millis(since.elapsed());
+            lacking.insert(*replica, (matched, since));
+        }
+    }
 }
 
 /// What one replica knows of its group.
@@ -62,6 +87,11 @@ impl Group {
         self.inner.log.first_unsynced().is_some_and(|index| index < state_end)
     }
 
+    /// Returns the index of the first entry that is not on this member's disk yet.
+    pub fn first_unsynced_index(&self) -> Option<u64> {
+        self.inner.log.first_unsynced()
+    }
+
     /// What this replica knows now. Only what a leader says of others counts, and only with a read barrier behind it.
     pub fn observe(&self) -> GroupObservation {
         // Cloned at once: holding it would block Raft's core.
@@ -69,13 +99,17 @@ impl Group {
         let membership = metrics.membership_config.clone();
         let state = &self.inner.state;
         let (log, applied_end) = (&self.inner.log, state.applied().end());
+        let last_log_index = metrics.last_log_index.unwrap_or(0);
+        let mut progress = progress(&metrics, log, applied_end);
+        self.inner.stuck_followers.measure(last_log_index, &mut progress);
         GroupObservation {
             group: self.id(),
             replica: self.replica(),
-            leader: metrics.current_leader,
+            // The reports of a blocked replica are out of date.
+            leader: metrics.current_leader.filter(|_| !log.is_blocked()),
             term: metrics.current_term,
             leading_ms: self.inner.led_since.elapsed().map(millis),
-            last_log_index: metrics.last_log_index.unwrap_or(0),
+            last_log_index,
             applied: applied_end.saturating_sub(1),
             unapplied_bytes: log.bytes_of(applied_end..u64::MAX).unwrap_or(0) as u64,
             durable_applied: state.durable_index(),
@@ -88,7 +122,7 @@ impl Group {
                 .collect(),
             membership_log_id: log_id_text(*membership.log_id()),
             membership_committed: metrics.committed_membership_config.log_id() == membership.log_id(),
-            progress: progress(&metrics, log, applied_end),
+            progress,
             stopped: self.stop_reason(),
         }
     }

@@ -78,10 +78,14 @@ impl Group {
         if self.stop_reason().is_some() {
             return Err(ProposeError::Stopped);
         }
+        if self.inner.log.is_blocked() {
+            return Err(ProposeError::NotLeader { leader: None });
+        }
         let deadline = Instant::now() + self.inner.settings.propose_timeout;
-        match timeout_at(deadline, self.propose_in_turn(command)).await {
-            Ok(result) => result,
-            Err(_) => Err(ProposeError::Unknown),
+        tokio::select! {
+            biased;
+            result = timeout_at(deadline, self.propose_in_turn(command)) => result.unwrap_or(Err(ProposeError::Unknown)),
+            () = self.inner.log.blocked() => Err(ProposeError::Unknown),
         }
     }
 

@@ -64,7 +64,12 @@ impl Group {
 
     async fn barrier(&self, option: LinearizerOption) -> Result<(), BarrierError> {
         let ask = self.inner.raft.ensure_linearizable(option);
-        match tokio::time::timeout(self.inner.settings.barrier_timeout, ask).await {
+        let answer = tokio::select! {
+            biased;
+            () = self.inner.log.blocked() => return Err(BarrierError::NotLeader { leader: None }),
+            answer = tokio::time::timeout(self.inner.settings.barrier_timeout, ask) => answer,
+        };
+        match answer {
             Ok(Ok(_read_log_id)) => Ok(()),
             Ok(Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(forward)))) => {
                 Err(BarrierError::NotLeader {

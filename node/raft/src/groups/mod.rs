@@ -4,6 +4,7 @@ mod background;
 mod campaign;
 mod compaction;
 mod error;
+mod fitness;
 mod rebuild;
 mod slots;
 mod stopped;
@@ -116,6 +117,7 @@ impl Groups {
                 filter: config.link_filter,
                 connector: config.connector,
                 counters: counters.clone(),
+                positions: log.positions().clone(),
                 snapshot_bytes_per_s: config.settings.snapshot_bytes_per_s,
                 link_up,
                 link_lost,

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+use super::positions::KnownPositions;
 use crate::codec::{CodecError, Coded};
 use crate::types::{LogId, ReplicaKey, Vote};
 
@@ -87,6 +88,8 @@ pub struct Batch {
     pub drops: Vec<u64>,
     pub rows: BTreeMap<ReplicaKey, Row>,
     pub retired: BTreeSet<ReplicaKey>,
+    /// What is known of the other members' logs. It is written only together with a change.
+    pub positions: KnownPositions,
 }
 
 impl Batch {
@@ -98,6 +101,7 @@ impl Batch {
             drops: _,
             rows,
             retired,
+            positions: _,
         } = self;
         !(inserts.is_empty() && deletes.is_empty() && rows.is_empty() && retired.is_empty())
     }
@@ -117,6 +121,7 @@ pub struct FoundEntry {
 pub struct Found {
     pub rows: BTreeMap<ReplicaKey, Row>,
     pub retired: BTreeSet<ReplicaKey>,
+    pub positions: KnownPositions,
 }
 
 /// The log's disk, or something that stands for it in a test. All calls block.
@@ -128,6 +133,12 @@ pub trait LogDisk: Send + Sync + 'static {
 
     /// Makes a batch durable, all of it or nothing. After an error the disk is not written to again.
     fn commit(&self, batch: &Batch) -> Result<(), LogError>;
+
+    /// Returns the number of the last durable frame. It never falls, and every commit that writes something raises it.
+    fn last_frame(&self) -> u64;
+
+    /// Syncs without writing anything, which shows whether the disk of an idle member still answers.
+    fn probe(&self) -> Result<(), LogError>;
 
     /// Pins entries that are committed now.
     fn pin(&self, sequences: &[u64]) -> Result<Box<dyn PinnedLog>, LogError>;

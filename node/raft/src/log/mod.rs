@@ -10,6 +10,7 @@ mod disk;
 mod index;
 #[cfg(test)]
 mod index_tests;
+mod positions;
 #[cfg(test)]
 mod reference_log;
 mod replica;
@@ -23,8 +24,10 @@ use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, mpsc};
 use std::thread::JoinHandle;
+use std::time::{Duration, Instant};
 
 pub use disk::{LogDisk, LogError};
+pub use positions::{LogPosition, LogPositions};
 pub use replica::ReplicaLogHandle;
 #[cfg(test)]
 pub use segments::CrashingFolder;
@@ -33,6 +36,7 @@ use tokio::sync::{Semaphore, oneshot};
 use self::committed::Committed;
 use self::disk::{Found, Row as StoredRow};
 use self::index::CacheBudget;
+use self::positions::KnownPositions;
 use self::replica::ReplicaLog;
 use self::segments::SegmentLog;
 use self::writer::{Change, Done, Message, Queued, Writer};
@@ -63,6 +67,9 @@ pub struct Shared {
     cache: Arc<CacheBudget>,
     next_sequence: AtomicU64,
     counters: Arc<Counters>,
+    positions: Arc<LogPositions>,
+    /// When the writer began the operation of the disk that is under way.
+    busy_since: Mutex<Option<Instant>>,
     failed: OnceLock<String>,
     on_fatal: Mutex<Option<FatalHook>>,
 }
@@ -164,6 +171,8 @@ impl LogStore {
         let loaded = load(&*disk, &cache)?;
         let (queue, changes) = mpsc::channel();
         let shared = Arc::new(Shared {
+            positions: Arc::new(LogPositions::new(disk.last_frame(), loaded.positions)),
+            busy_since: Mutex::default(),
             disk,
             queue,
             queued: AtomicU64::new(0),
@@ -239,6 +248,15 @@ impl LogStore {
         result.await.unwrap_or_else(|_| Err(self.shared.down()))
     }
 
+    pub fn positions(&self) -> &Arc<LogPositions> {
+        &self.shared.positions
+    }
+
+    /// Returns how long the write or sync that is under way has taken so far. It is zero if there is none.
+    pub fn busy_for(&self) -> Duration {
+        lock(&self.shared.busy_since).map_or(Duration::ZERO, |since| since.elapsed())
+    }
+
     /// What it takes on the disk.
     pub fn file_bytes(&self) -> u64 {
         self.shared.disk.file_bytes()
@@ -275,10 +293,15 @@ struct Loaded {
     retired: BTreeSet<ReplicaKey>,
     doomed: VecDeque<u64>,
     next_sequence: u64,
+    positions: KnownPositions,
 }
 
 fn load(disk: &dyn LogDisk, cache: &Arc<CacheBudget>) -> Result<Loaded, LogError> {
-    let Found { rows, retired } = disk.rows()?;
+    let Found {
+        rows,
+        retired,
+        positions,
+    } = disk.rows()?;
     let new_log =
         |(key, row): (&ReplicaKey, &StoredRow)| (*key, Arc::new(ReplicaLog::new(*key, row.clone(), cache.clone())));
     let replicas: BTreeMap<_, _> = rows.iter().map(new_log).collect();
@@ -303,5 +326,6 @@ fn load(disk: &dyn LogDisk, cache: &Arc<CacheBudget>) -> Result<Loaded, LogError
         retired,
         doomed,
         next_sequence,
+        positions,
     })
 }

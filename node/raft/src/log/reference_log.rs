@@ -54,6 +54,7 @@ impl LogDisk for Oracle {
                 .unwrap()
                 .map(|item| key_of(item.unwrap().0.value()))
                 .collect(),
+            ..Found::default()
         })
     }
 
@@ -102,6 +103,14 @@ impl LogDisk for Oracle {
         Ok(Box::new(Pinned(
             self.0.begin_read().unwrap().open_table(ENTRIES).unwrap(),
         )))
+    }
+
+    fn last_frame(&self) -> u64 {
+        0
+    }
+
+    fn probe(&self) -> Result<(), LogError> {
+        Ok(())
     }
 
     fn is_untidy(&self) -> bool {

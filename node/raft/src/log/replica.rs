@@ -4,12 +4,16 @@ use std::collections::VecDeque;
 use std::fmt::Debug;
 use std::io;
 use std::ops::{Bound, Range, RangeBounds, RangeInclusive};
+use std::pin::pin;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, mpsc};
+use std::time::Duration;
 
-use futures::Stream;
+use futures::{FutureExt, Stream};
 use openraft::storage::{IOFlushed, LogState, RaftLogStorage};
 use openraft::{OptionalSend, RaftLogReader};
+use tokio::sync::watch;
+use tokio::time::timeout;
 
 use super::disk::{FoundEntry, LogError, Record, Row};
 use super::index::{CacheBudget, Gap, LogIndex, Selection};
@@ -18,16 +22,22 @@ use super::{Shared, reply};
 use crate::codec;
 use crate::lock::lock;
 use crate::rate_limiter::RateLimiter;
-use crate::types::{DurableNotifier, Entry, LogId, Payload, ReplicaKey, TypeConfig, Vote};
+use crate::types::{AppendRequest, DurableNotifier, Entry, LogId, Payload, ReplicaKey, TypeConfig, Vote};
 
 /// Bytes of entries in one replication request, or in one step of re-applying: big enough to use a link, small enough for
 /// the message limit and for memory times groups.
 const READ_BYTES: usize = 2 << 20;
+/// A replica counts as blocked once it has waited this long for its vote to be synced. If it led, it has been deposed.
+const VOTE_PATIENCE: Duration = Duration::from_millis(500);
+/// The same for room in the log's queue. A leader sends no heartbeat meanwhile, so its followers have elected another.
+const QUEUE_PATIENCE: Duration = Duration::from_secs(3);
 
 /// What is in memory of one replica's log.
 pub struct ReplicaLog {
     pub key: ReplicaKey,
     pub state: Mutex<Volatile>,
+    /// Raft's core waits for the disk, so it answers nothing and its reports are out of date.
+    is_blocked: watch::Sender<bool>,
 }
 
 pub struct Volatile {
@@ -47,6 +57,7 @@ impl ReplicaLog {
         ReplicaLog {
             key,
             state: Mutex::new(state),
+            is_blocked: watch::Sender::new(false),
         }
     }
 
@@ -112,6 +123,58 @@ impl ReplicaLogHandle {
     /// The vote that is on disk.
     pub fn vote(&self) -> Option<Vote> {
         lock(&self.log.state).vote
+    }
+
+    /// Returns whether Raft's core has been waiting for the disk for so long that callers should turn to another replica.
+    pub fn is_blocked(&self) -> bool {
+        *self.log.is_blocked.borrow()
+    }
+
+    /// Completes when [`Self::is_blocked`] is true.
+    pub async fn blocked(&self) {
+        // The handle keeps the sender alive.
+        let _ = self.log.is_blocked.subscribe().wait_for(|is_blocked| *is_blocked).await;
+    }
+
+    /// Awaits something for Raft's core, and notes if that takes longer than `patience`.
+    async fn blocking_core<T>(&self, patience: Duration, wait: impl Future<Output = T>) -> T {
+        let mut wait = pin!(wait);
+        // Most waits end at once, and need no timer.
+        if let Some(result) = wait.as_mut().now_or_never() {
+            return result;
+        }
+        if let Ok(result) = timeout(patience, wait.as_mut()).await {
+            return result;
+        }
+        self.log.is_blocked.send_replace(true);
+        let result = wait.await;
+        self.log.is_blocked.send_replace(false);
+        result
+    }
+
+    async fn reserve(&self, bytes: usize) -> Result<usize, LogError> {
+        self.blocking_core(QUEUE_PATIENCE, self.shared.reserve(bytes)).await
+    }
+
+    /// Returns an entry of a current leader that differs from one which is committed here. Raft rules that out unless the
+    /// leader's majority has lost entries.
+    pub fn contradiction_in(&self, request: &AppendRequest) -> Option<LogId> {
+        let state = lock(&self.log.state);
+        let committed = state.committed.filter(|_| Some(request.vote) >= state.vote)?;
+        // Until a snapshot has replaced them, the entries of a shorter log can be left over from a deposed leader.
+        let can_compare = state.index.last() >= Some(committed) && !state.index.contradicts(committed);
+        let sent = request.entries.iter().map(|entry| entry.log_id);
+        let sent = request.prev_log_id.into_iter().chain(sent);
+        sent.take_while(|log_id| log_id.index() <= committed.index())
+            .find(|log_id| *log_id > committed || can_compare && state.index.contradicts(*log_id))
+    }
+
+    /// Returns whether the committed entries from `applied_end` on exceed one of the limits.
+    pub fn has_unapplied_above(&self, applied_end: u64, entries: u64, bytes: usize) -> bool {
+        let state = lock(&self.log.state);
+        let committed_end = state.committed.map_or(0, |committed| committed.index() + 1);
+        committed_end.saturating_sub(applied_end) > entries
+            || state.index.bytes_of(applied_end..committed_end) > Some(bytes)
     }
 
     /// Makes room for a state as of a committed entry: drops, durably, what contradicts that entry. False where the log was
@@ -185,7 +248,7 @@ impl ReplicaLogHandle {
     }
 
     async fn enqueue_lazily(&self, change: impl FnOnce(&mut LogIndex) -> Change) -> io::Result<()> {
-        let cost = self.shared.reserve(0).await?;
+        let cost = self.reserve(0).await?;
         let mut state = lock(&self.log.state);
         let change = change(&mut state.index);
         Ok(self.enqueue(change, cost, None)?)
@@ -260,10 +323,14 @@ impl RaftLogReader<TypeConfig> for ReplicaLogHandle {
         Ok(lock(&self.log.state).vote)
     }
 
-    /// Nothing, where the range begins below the purge position: later entries would make a hole at the follower.
+    /// openraft postpones a purge while one of its streams may read the entries, so a purged range is a bug. The trait forbids
+    /// an empty result, and later entries would make a hole at the follower.
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<Entry>> {
         if lock(&self.log.state).index.is_purged(start) {
-            return Ok(Vec::new());
+            let key = self.log.key;
+            return Err(io::Error::other(format!(
+                "entry {start} of {key} is to be sent, but was purged"
+            )));
         }
         let (entries, cold_bytes) = self.read_counted(start..end, READ_BYTES).await?;
         if let Some(limiter) = &self.limiter {
@@ -317,14 +384,15 @@ impl RaftLogStorage<TypeConfig> for ReplicaLogHandle {
     }
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
-        let cost = self.shared.reserve(0).await?;
+        let cost = self.reserve(0).await?;
         let (done, result) = reply();
         let change = Change::Vote {
             log: self.log.clone(),
             vote: *vote,
         };
         self.enqueue(change, cost, Some(done))?;
-        Ok(result.await.unwrap_or_else(|_| Err(self.shared.down()))?)
+        let saved = self.blocking_core(VOTE_PATIENCE, result).await;
+        Ok(saved.unwrap_or_else(|_| Err(self.shared.down()))?)
     }
 
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
@@ -347,10 +415,7 @@ impl RaftLogStorage<TypeConfig> for ReplicaLogHandle {
         };
         let entries: Vec<_> = entries.into_iter().map(encode).collect();
         let notifiers: Vec<DurableNotifier> = entries.iter().filter_map(|(entry, _)| notifier(entry)).collect();
-        let cost = self
-            .shared
-            .reserve(entries.iter().map(|(_, bytes)| bytes.len()).sum())
-            .await?;
+        let cost = self.reserve(entries.iter().map(|(_, bytes)| bytes.len()).sum()).await?;
         let mut state = lock(&self.log.state);
         let end = self
             .shared

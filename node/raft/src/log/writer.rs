@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use kotoba_proto::error::error_chain;
 
 use super::Shared;
-use super::disk::{Batch, LogError, Record, Row};
+use super::disk::{Batch, LogDisk, LogError, Record, Row};
 use super::replica::ReplicaLog;
 use crate::lock::lock;
 use crate::types::{LogId, ReplicaKey, Vote};
@@ -24,6 +24,8 @@ const MAX_COMMIT_BYTES: usize = 16 << 20;
 const MAX_DROPS: usize = 4_096;
 /// How long a change that is not urgent may wait for a batch. What it loses in a crash is found again by Raft.
 const LAZY_DELAY: Duration = Duration::from_millis(500);
+/// An idle log is synced at this interval, so that a disk which hangs is noticed before it is needed.
+const PROBE_EVERY: Duration = Duration::from_secs(10);
 
 /// One change of one replica's log.
 pub enum Change {
@@ -91,6 +93,8 @@ pub struct Writer {
     rows: BTreeMap<ReplicaKey, Row>,
     /// Sequences that nothing refers to any more.
     doomed: VecDeque<u64>,
+    /// When the disk last completed a commit or a probe.
+    used_disk_at: Instant,
     closing: bool,
 }
 
@@ -107,6 +111,7 @@ impl Writer {
             received: 0,
             rows,
             doomed,
+            used_disk_at: Instant::now(),
             closing: false,
         }
     }
@@ -159,21 +164,40 @@ impl Writer {
         if let Some(reason) = self.shared.failed.get() {
             return fail(changes, reason);
         }
-        let batch = self.batch(&mut changes);
-        if batch == Batch::default() && !self.shared.disk.is_untidy() {
-            return self.complete(changes);
-        }
-        let begun = Instant::now();
-        match self.shared.disk.commit(&batch) {
-            Ok(()) => {
-                if batch.says_something() {
-                    self.shared.counters.log_fsync.observe(begun.elapsed());
-                    self.count(&batch);
-                }
-                self.complete(changes);
-            }
+        let mut batch = self.batch(&mut changes);
+        let written = if batch != Batch::default() || self.shared.disk.is_untidy() {
+            // The positions are read after the changes were taken, so they include those of the messages that caused them.
+            batch.positions = self.shared.positions.others();
+            self.commit(&batch)
+        } else if changes.is_empty() && self.used_disk_at.elapsed() >= PROBE_EVERY {
+            self.use_disk(|disk| disk.probe())
+        } else {
+            Ok(())
+        };
+        match written {
+            Ok(()) => self.complete(changes),
             Err(error) => self.poison(changes, &error),
         }
+    }
+
+    fn commit(&mut self, batch: &Batch) -> Result<(), LogError> {
+        let begun = Instant::now();
+        self.use_disk(|disk| disk.commit(batch))?;
+        self.shared.positions.note_synced(self.shared.disk.last_frame());
+        if batch.says_something() {
+            self.shared.counters.log_fsync.observe(begun.elapsed());
+            self.count(batch);
+        }
+        Ok(())
+    }
+
+    /// Lets other threads see for how long the operation has been under way.
+    fn use_disk(&mut self, operation: impl FnOnce(&dyn LogDisk) -> Result<(), LogError>) -> Result<(), LogError> {
+        *lock(&self.shared.busy_since) = Some(Instant::now());
+        let result = operation(&*self.shared.disk);
+        *lock(&self.shared.busy_since) = None;
+        self.used_disk_at = Instant::now();
+        result
     }
 
     fn batch(&mut self, changes: &mut [Queued]) -> Batch {

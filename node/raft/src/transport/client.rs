@@ -104,6 +104,11 @@ impl Client {
         self.ask(request, Body::AppendRequest, unwrap, timeout).await
     }
 
+    fn check_election(&self) -> Result<(), RpcError> {
+        let checked = self.transport.abstention.check_election();
+        checked.map_err(|reason| self.error(CallError::Refused(reason), RPCTypes::Vote, Duration::ZERO))
+    }
+
     fn error(&self, error: CallError, action: RPCTypes, timeout: Duration) -> RpcError {
         rpc_error(self.route, error, action, timeout)
     }
@@ -156,6 +161,7 @@ impl NetVote<TypeConfig> for Client {
             Body::VoteAnswer(bytes) => Some(bytes),
             _other_kind => None,
         };
+        self.check_election()?;
         let request = VoteMessage::new(rpc, self.transport.format_level());
         let answer = self.ask(&request, Body::VoteRequest, unwrap, option.hard_ttl()).await;
         answer.map_err(|error| self.error(error, RPCTypes::Vote, option.hard_ttl()))
@@ -166,6 +172,7 @@ impl NetVote<TypeConfig> for Client {
             Body::PreVoteAnswer(bytes) => Some(bytes),
             _other_kind => None,
         };
+        self.check_election()?;
         let request = VoteMessage::new(rpc, self.transport.format_level());
         let answer = self
             .ask(&request, Body::PreVoteRequest, unwrap, option.hard_ttl())

@@ -8,12 +8,14 @@
 //!
 //! While a link is down its lanes refuse at once, and the link dials on in the background.
 
+mod abstention;
 mod append;
 mod call;
 mod client;
 mod dial;
 mod peer_stream;
 mod peers;
+mod positions;
 mod pulse;
 mod registry;
 mod serve_append;

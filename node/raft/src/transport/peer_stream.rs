@@ -12,6 +12,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::Streaming;
 
 use super::dial::{CONNECT_TIMEOUT, DialError, Dialer};
+use super::positions::LanePositions;
 use super::{FRAME_MESSAGES, FRAME_QUEUE, LANE_QUEUE, frames, gather};
 
 /// First pause after a failed attempt; doubles up to the longest.
@@ -64,7 +65,7 @@ impl PeerStream {
     /// Makes a lane and the task that runs it until dropped.
     pub fn new(
         dialer: Dialer,
-        kind: LaneKind,
+        positions: LanePositions,
         answers: Arc<dyn Answers>,
         on_news: impl Fn(LinkNews) + Send + Sync + 'static,
     ) -> (Self, impl Future<Output = ()> + Send) {
@@ -72,7 +73,8 @@ impl PeerStream {
         let (link_sender, link) = watch::channel(Link::Connecting);
         let driver = Driver {
             dialer,
-            kind,
+            kind: positions.kind,
+            positions,
             messages,
             answers,
             link: link_sender,
@@ -117,6 +119,7 @@ impl PeerStream {
 struct Driver {
     dialer: Dialer,
     kind: LaneKind,
+    positions: LanePositions,
     messages: mpsc::Receiver<RaftMessage>,
     answers: Arc<dyn Answers>,
     link: watch::Sender<Link>,
@@ -212,7 +215,7 @@ impl Driver {
         let (requests, stream) = mpsc::channel(FRAME_QUEUE);
         let first = Frame {
             envelope: Some(self.dialer.envelope()),
-            messages: Vec::new(),
+            ..Frame::default()
         };
         requests.try_send(first).expect("the queue is new and has room");
         let stream = ReceiverStream::new(stream);
@@ -232,11 +235,12 @@ impl Driver {
     /// Runs both directions until one ends. They are apart so that a full window in one cannot stop the other.
     async fn pump(&mut self, requests: mpsc::Sender<Frame>, mut incoming: Streaming<Frame>) {
         let (dialer, messages, answers) = (&self.dialer, &mut self.messages, &self.answers);
+        let positions = &self.positions;
         let outgoing = async move {
             let mut batch = Vec::with_capacity(FRAME_MESSAGES);
             while gather(messages, &mut batch).await && !dialer.is_cut() {
                 for frame in frames(batch.drain(..)) {
-                    if requests.send(frame).await.is_err() {
+                    if requests.send(positions.put_on(frame)).await.is_err() {
                         return;
                     }
                 }
@@ -246,6 +250,7 @@ impl Driver {
             while let Ok(Some(frame)) = incoming.message().await
                 && !dialer.is_cut()
             {
+                positions.take_from(&frame);
                 frame.messages.into_iter().for_each(|message| answers.answer(message));
             }
         };

@@ -9,12 +9,15 @@ use tokio::sync::{Semaphore, mpsc};
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tokio_util::task::TaskTracker;
 
+use super::abstention::Abstention;
 use super::append::{OpenStreams, ReplicateLane};
 use super::call::{ControlLane, PendingCalls};
 use super::dial::{Dialer, LinkFilter, PeerAddresses};
 use super::peer_stream::{LaneKind, LinkNews, PeerStream};
+use super::positions::LanePositions;
 use crate::counters::Counters;
 use crate::lock::lock;
+use crate::log::LogPositions;
 use crate::rate_limiter::RateLimiter;
 
 /// Snapshots this member sends at a time: each pins a view and fills a link.
@@ -27,6 +30,7 @@ pub struct TransportConfig {
     pub filter: Option<Arc<dyn LinkFilter>>,
     pub connector: kotoba_tls::Connector,
     pub counters: Arc<Counters>,
+    pub positions: Arc<LogPositions>,
     /// Bytes of snapshots sent per second.
     pub snapshot_bytes_per_s: u64,
     /// Told of each member whose replicate lane came up. A lost hint costs a pause, no more.
@@ -51,6 +55,7 @@ pub struct Transport {
     /// Read replicas have turns of their own, so that a slow one delays no repair.
     snapshots_for_read_replicas: Semaphore,
     pub snapshot_pace: Arc<RateLimiter>,
+    pub abstention: Arc<Abstention>,
     tasks: TaskTracker,
     closed: CancellationToken,
 }
@@ -66,6 +71,7 @@ impl Transport {
     pub fn new(config: TransportConfig) -> Self {
         Transport {
             snapshot_pace: Arc::new(RateLimiter::new(config.snapshot_bytes_per_s)),
+            abstention: Arc::default(),
             config,
             peers: Mutex::default(),
             snapshots: Semaphore::new(MAX_SNAPSHOTS_SENT),
@@ -93,6 +99,15 @@ impl Transport {
 
     pub fn counters(&self) -> &Counters {
         &self.config.counters
+    }
+
+    pub fn positions_on(&self, kind: LaneKind) -> LanePositions {
+        LanePositions {
+            member: self.config.member,
+            kind,
+            positions: self.config.positions.clone(),
+            addresses: self.config.addresses.clone(),
+        }
     }
 
     /// The lanes to a member; dials them where they are new.
@@ -150,11 +165,13 @@ impl Transport {
         let ended = self.closed.child_token();
         let pending = Arc::new(PendingCalls::default());
         let lost = hint(LinkNews::Lost, member, self.config.link_lost.clone());
-        let (control, run) = PeerStream::new(dialer.clone(), LaneKind::Control, pending.clone(), lost);
+        let positions = self.positions_on(LaneKind::Control);
+        let (control, run) = PeerStream::new(dialer.clone(), positions, pending.clone(), lost);
         self.spawn(&ended, run);
         let streams = Arc::new(OpenStreams::default());
         let up = hint(LinkNews::Up, member, self.config.link_up.clone());
-        let (replicate, run) = PeerStream::new(dialer.clone(), LaneKind::Replicate, streams.clone(), up);
+        let positions = self.positions_on(LaneKind::Replicate);
+        let (replicate, run) = PeerStream::new(dialer.clone(), positions, streams.clone(), up);
         self.spawn(&ended, run);
         Peer {
             dialer,

@@ -1,18 +1,19 @@
 //! The replicas that messages from peers may be for.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 
 use kotoba_state::ids::{GroupId, ReplicaId};
 use tokio::time::Instant;
 
+use super::abstention::Abstention;
 use super::pulse::Pulse;
 use super::snapshot::LogHolds;
 use crate::damaged::DamagedStates;
 use crate::lock::lock;
 use crate::log::ReplicaLogHandle;
 use crate::store::ReplicaState;
-use crate::types::{Raft, ReplicaKey, Vote};
+use crate::types::{AppendRequest, Raft, ReplicaKey, Vote};
 
 /// What the receiving side needs of a replica that runs here.
 #[derive(Clone)]
@@ -23,6 +24,7 @@ pub struct LocalReplica {
     pub log: ReplicaLogHandle,
     pub holds: Arc<LogHolds>,
     pub pulse: Arc<Pulse>,
+    pub abstention: Arc<Abstention>,
     /// It votes from then on. Before its start it may have answered a leader, whose lease is not over yet; nothing on the disk
     /// says so. None where it has never voted.
     pub votes_from: Option<Instant>,
@@ -32,6 +34,7 @@ impl LocalReplica {
     /// Refuses a vote that could break such a promise. Only the leader that this replica follows can release it from the
     /// promise, by transferring its leadership.
     pub fn check_promise(&self, transfer_from: Option<Vote>) -> Result<(), String> {
+        self.abstention.check_election()?;
         let is_handed_over = transfer_from.is_some() && transfer_from == self.log.vote();
         match self.votes_from {
             Some(from) if Instant::now() < from && !is_handed_over => Err(
@@ -49,9 +52,25 @@ pub struct Registry {
     replicas: Mutex<BTreeMap<ReplicaKey, LocalReplica>>,
     /// Here and elsewhere, as far as they were to be copied here.
     pub damaged: DamagedStates,
+    /// The first group whose leader has contradicted a committed entry here.
+    pub contradicted: OnceLock<GroupId>,
 }
 
 impl Registry {
+    /// Refuses an append request that the replica must not see.
+    pub fn check_append(&self, replica: &LocalReplica, request: &AppendRequest) -> Result<(), String> {
+        replica.abstention.check_leader(replica.key.group, request.vote)?;
+        if let Some(sent) = replica.log.contradiction_in(request)
+            && self.contradicted.set(replica.key.group).is_ok()
+        {
+            tracing::warn!(replica = %replica.key, %sent, "the leader's log contradicts an entry that is committed here");
+        }
+        match self.contradicted.get() {
+            Some(_) => Err("the disk of this member has another history than its leader".to_owned()),
+            None => Ok(()),
+        }
+    }
+
     pub fn insert(&self, replica: LocalReplica) {
         lock(&self.replicas).insert(replica.key, replica);
     }

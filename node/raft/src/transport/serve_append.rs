@@ -13,10 +13,17 @@ use tokio_stream::wrappers::ReceiverStream;
 
 use super::registry::{LocalReplica, Registry};
 use super::service::Messages;
-use super::{STREAM_CREDITS, answer_to};
+use super::{STREAM_ANSWER_TIMEOUT, STREAM_CREDITS, answer_to};
 use crate::codec::{from_bytes, to_bytes};
 use crate::disk_space::DiskSpace;
+use crate::log::ReplicaLogHandle;
+use crate::store::ReplicaState;
 use crate::types::{AppendRequest, Payload};
+
+/// A follower takes no entries while it has more than this left to apply. openraft reads all committed entries into memory before
+/// it applies them, so a follower with a slow disk would otherwise hold its whole backlog there.
+const MAX_UNAPPLIED_BYTES: usize = 16 << 20;
+const MAX_UNAPPLIED_ENTRIES: u64 = 16_384;
 
 /// Group, sender and target: a leader has one append stream for them at a time.
 type Between = (u64, u64, u64);
@@ -26,7 +33,7 @@ struct Streams {
     registry: Arc<Registry>,
     disk_space: Arc<dyn DiskSpace>,
     answers: mpsc::Sender<RaftMessage>,
-    open: BTreeMap<u64, mpsc::Sender<AppendRequest>>,
+    open: BTreeMap<u64, (LocalReplica, mpsc::Sender<AppendRequest>)>,
     newest: BTreeMap<Between, u64>,
     tasks: JoinSet<()>,
 }
@@ -72,11 +79,12 @@ impl Streams {
                     self.begin(message)?;
                 }
                 // Requests may still come for a stream that ended with a conflict; its sender knows by then.
-                let Some(stream) = self.open.get(&message.stream) else {
+                let Some((replica, stream)) = self.open.get(&message.stream) else {
                     return Ok(());
                 };
                 let request: AppendRequest = from_bytes(bytes).map_err(|error| error.to_string())?;
                 self.check_disk_space(message.group, &request)?;
+                self.registry.check_append(replica, &request)?;
                 match stream.try_send(request) {
                     Ok(()) => Ok(()),
                     Err(mpsc::error::TrySendError::Closed(_)) => {
@@ -124,7 +132,7 @@ impl Streams {
             self.open.remove(&older);
         }
         let (sender, requests) = mpsc::channel(STREAM_CREDITS);
-        self.open.insert(first.stream, sender);
+        self.open.insert(first.stream, (replica.clone(), sender));
         let form = answer_to(first, Body::StreamEnd(true));
         self.tasks
             .spawn(feed(replica, ReceiverStream::new(requests), form, self.answers.clone()));
@@ -139,7 +147,10 @@ async fn feed(
     form: RaftMessage,
     answers: mpsc::Sender<RaftMessage>,
 ) {
-    let mut results = std::pin::pin!(replica.raft.stream_append(requests));
+    let state = replica.state.clone();
+    let log = replica.log.clone();
+    let requests = requests.take_while(move |_| wait_for_applying(state.clone(), log.clone()));
+    let mut results = std::pin::pin!(replica.raft.stream_append(Box::pin(requests)));
     let mut sequence = 0;
     while let Some(result) = results.next().await {
         let body = match result {
@@ -167,4 +178,23 @@ async fn feed(
         ..form
     };
     let _ = answers.send(ended).await;
+}
+
+/// Waits until the replica's backlog is within the limits. Returns false if it has applied nothing for so long that the leader
+/// has given up the stream.
+async fn wait_for_applying(state: Arc<ReplicaState>, log: ReplicaLogHandle) -> bool {
+    let has_room = |applied: u64| !log.has_unapplied_above(applied + 1, MAX_UNAPPLIED_ENTRIES, MAX_UNAPPLIED_BYTES);
+    let mut applied = state.watch_applied();
+    loop {
+        let index = *applied.borrow_and_update();
+        if has_room(index) {
+            return true;
+        }
+        if !matches!(
+            tokio::time::timeout(STREAM_ANSWER_TIMEOUT, applied.changed()).await,
+            Ok(Ok(()))
+        ) {
+            return false;
+        }
+    }
 }

@@ -45,7 +45,9 @@ async fn handle(registry: &Registry, message: &RaftMessage) -> Result<Body, Stri
     let raft = &replica.raft;
     match &message.body {
         Some(Body::AppendRequest(bytes)) => {
-            let answer = heartbeat(&replica, decode(bytes)?).await?;
+            let request = decode(bytes)?;
+            registry.check_append(&replica, &request)?;
+            let answer = heartbeat(&replica, request).await?;
             replica.pulse.note(&answer);
             Ok(Body::AppendAnswer(to_bytes(&answer).into()))
         }
@@ -62,6 +64,7 @@ async fn handle(registry: &Registry, message: &RaftMessage) -> Result<Body, Stri
             Ok(Body::PreVoteAnswer(to_bytes(&answer).into()))
         }
         Some(Body::TransferLeaderRequest(bytes)) => {
+            replica.abstention.check_election()?;
             let answer = raft.handle_transfer_leader(decode(bytes)?).await.map_err(text)?;
             Ok(Body::TransferLeaderAnswer(to_bytes(&answer).into()))
         }

@@ -17,6 +17,8 @@ use tonic::transport::Server;
 use tonic::{Request, Response, Status, Streaming};
 
 use super::dial::{CONNECTION_WINDOW_BYTES, KEEPALIVE_INTERVAL, KEEPALIVE_TIMEOUT, STREAM_WINDOW_BYTES};
+use super::peer_stream::LaneKind;
+use super::positions::LanePositions;
 use super::registry::Registry;
 use super::{
     FRAME_MESSAGES, LANE_QUEUE, MAX_FRAME_BYTES, WIRE_FORMAT, frames, gather, serve_append, serve_control, snapshot,
@@ -139,6 +141,7 @@ impl RaftEndpoint {
     async fn open_lane<Serve, Run>(
         &self,
         request: Request<Streaming<Frame>>,
+        kind: LaneKind,
         serve: Serve,
     ) -> Result<Response<Frames>, Status>
     where
@@ -151,21 +154,25 @@ impl RaftEndpoint {
         let first = first.ok_or_else(|| Status::invalid_argument("the lane ends before its first frame"))?;
         self.check(first.envelope.as_ref())?;
         let (answers, queued) = mpsc::channel(LANE_QUEUE);
+        let positions = self.transport.positions_on(kind);
         let messages = Messages {
             incoming,
+            positions: positions.clone(),
             first: first.messages,
         };
         let run = serve(self.registry.clone(), messages, answers);
         let closed = self.closed.child_token();
         self.tasks
             .spawn(async move { closed.run_until_cancelled_owned(run).await });
-        Ok(Response::new(Box::pin(answer_frames(queued).map(Ok))))
+        let answers = answer_frames(queued).map(move |frame| Ok(positions.put_on(frame)));
+        Ok(Response::new(Box::pin(answers)))
     }
 }
 
 /// Messages of a lane, as they come.
 pub struct Messages {
     incoming: Streaming<Frame>,
+    positions: LanePositions,
     first: Vec<RaftMessage>,
 }
 
@@ -176,6 +183,7 @@ impl Messages {
             return Some(std::mem::take(&mut self.first));
         }
         let frame = self.incoming.message().await.ok()??;
+        self.positions.take_from(&frame);
         Some(frame.messages)
     }
 }
@@ -197,13 +205,13 @@ impl RaftService for RaftEndpoint {
     type FetchSnapshotStream = Blocks;
 
     async fn control(&self, request: Request<Streaming<Frame>>) -> Result<Response<Frames>, Status> {
-        self.open_lane(request, serve_control::serve).await
+        self.open_lane(request, LaneKind::Control, serve_control::serve).await
     }
 
     async fn replicate(&self, request: Request<Streaming<Frame>>) -> Result<Response<Frames>, Status> {
         let disk_space = self.disk_space.clone();
         let serve = |registry, messages, answers| serve_append::serve(registry, disk_space, messages, answers);
-        self.open_lane(request, serve).await
+        self.open_lane(request, LaneKind::Replicate, serve).await
     }
 
     async fn install_snapshot(

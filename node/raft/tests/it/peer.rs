@@ -39,6 +39,7 @@ async fn control(cluster: &Cluster, envelope: Envelope, message: RaftMessage) ->
     let frame = Frame {
         envelope: Some(envelope),
         messages: vec![message],
+        ..Frame::default()
     };
     // The lane stays open: an answer may still come.
     let frames = futures::StreamExt::chain(futures::stream::iter([frame]), futures::stream::pending());

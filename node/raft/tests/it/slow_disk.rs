@@ -1,12 +1,15 @@
 //! A disk that stalls delays writes, and costs no leader its lease.
 
-use std::sync::{Condvar, Mutex};
+use std::sync::{Arc, Condvar, Mutex};
 use std::time::{Duration, Instant};
 
 use kotoba_raft::DiskSpace;
+use kotoba_state::ids::MemberId;
+use kotoba_state::machine::{EntryPosition, StateMachine};
+use kotoba_state::store::{StoreError, Write};
 
-use crate::cluster::{Cluster, PATIENCE, quick};
-use crate::machine::set;
+use crate::cluster::{Cluster, PATIENCE, quick, replica_of};
+use crate::machine::{Map, set};
 
 /// While it is stalled, the log's writer blocks at its next segment.
 #[derive(Default)]
@@ -71,4 +74,41 @@ async fn a_leader_stays_while_the_disks_of_its_followers_stall() {
 
     cluster.set("key", b"after").await;
     assert_eq!(leader.leadership(), before);
+}
+
+/// A map that applies nothing while its disk is stalled.
+struct StallingMap(Arc<StallingDisk>);
+
+impl StateMachine for StallingMap {
+    fn apply(&self, store: &mut dyn Write, at: EntryPosition, command: &[u8]) -> Result<Vec<u8>, StoreError> {
+        self.0.before_write(0);
+        Map.apply(store, at, command)
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+async fn a_follower_that_applies_slowly_takes_only_a_bounded_backlog() {
+    const SLOW: MemberId = MemberId(3);
+    const WRITES: usize = 64;
+    let mut cluster = Cluster::calm(3).await;
+    let group = cluster.group(SLOW).id();
+    cluster.stop(SLOW).await;
+    cluster.set("key", b"first").await;
+    cluster.start(SLOW).await;
+    let disk = Arc::<StallingDisk>::default();
+    let machine = Arc::new(StallingMap(disk.clone()));
+    let follower = cluster.members[&SLOW]
+        .groups
+        .start_replica(group, replica_of(SLOW), machine);
+    let follower = follower.await.unwrap();
+    cluster.caught_up(SLOW).await;
+
+    disk.set_stalled(true);
+    for _ in 0..WRITES {
+        cluster.set("key", &vec![0; 1 << 20]).await;
+    }
+    let unapplied_mib = follower.observe().unapplied_bytes >> 20;
+    disk.set_stalled(false);
+    assert!((1..32).contains(&unapplied_mib), "{unapplied_mib} MiB of {WRITES} wait");
+    cluster.caught_up(SLOW).await;
 }

@@ -65,7 +65,7 @@ pub const ISSUER_OF_OTHERS: Call = quiet("SetIssuerKeys for another issuer", Nee
 
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 83] = [
+pub const GRPC: [Call; 85] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -125,6 +125,7 @@ pub const GRPC: [Call; 83] = [
     call("/kotoba.v1.AdminService/CancelDrain", Need::Admin),
     call("/kotoba.v1.AdminService/RemoveMember", Need::Admin),
     call("/kotoba.v1.AdminService/FinishUpgrade", Need::Admin),
+    call("/kotoba.v1.AdminService/SetLastResort", Need::Admin),
     call("/kotoba.v1.RaftService/Control", Need::Member),
     call("/kotoba.v1.RaftService/Replicate", Need::Member),
     call("/kotoba.v1.RaftService/InstallSnapshot", Need::Member),
@@ -146,6 +147,7 @@ pub const GRPC: [Call; 83] = [
     call("/kotoba.v1.PeerService/ObserveReplicas", Need::Member),
     call("/kotoba.v1.PeerService/PassOn", Need::Member),
     call("/kotoba.v1.PeerService/TellMark", Need::Member),
+    call("/kotoba.v1.PeerService/GetLogEnds", Need::Member),
     call("/kotoba.v1.PeerService/WriteFence", Need::Member),
     call("/grpc.health.v1.Health/Check", Need::Nothing),
     call("/grpc.health.v1.Health/Watch", Need::Nothing),

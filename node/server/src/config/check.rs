@@ -15,7 +15,7 @@ use tracing_subscriber::EnvFilter;
 use super::file::{LeaderPlacement, LogSettings, MembershipSettings, QuerySettings, Settings, StorageSettings};
 use super::{
     BoltListen, Config, DEFAULT_BOLT_PORT, DEFAULT_CLIENT_PORT, DEFAULT_HTTP_PORT, DEFAULT_MAX_CONNECTIONS,
-    DEFAULT_PEER_PORT, Founding, IntegrityConfig, LogConfig, MARK_EVERY, SecurityConfig, Timing, memory,
+    DEFAULT_PEER_PORT, DEFAULT_STALL_TIMEOUT, Founding, IntegrityConfig, LogConfig, SecurityConfig, Timing, memory,
 };
 use crate::disk_space::{DEFAULT_RESERVE_BYTES, FileSystem};
 
@@ -86,6 +86,9 @@ impl Settings {
         let peers = peers(self.peers, &client_advertise)?;
         let max_connections = in_range("listen.max_connections", self.listen.max_connections, 1..=1_000_000)?;
         let reserve = mebibytes("storage.reserve_mib", self.storage.reserve_mib, 0..=MOST_MIB)?;
+        let stall_timeout = optional_timeout("storage.stall_timeout_s", self.storage.stall_timeout_s, 10)?;
+        let stall_timeout = stall_timeout.or(self.storage.stall_timeout_s.is_none().then_some(DEFAULT_STALL_TIMEOUT));
+        let receive_timeout = optional_timeout("bolt.receive_timeout_s", self.bolt.receive_timeout_s, 3)?;
         let membership = self.membership.into_config()?;
         let heartbeat_interval = membership.heartbeat_interval;
         let timing = Timing::default();
@@ -129,6 +132,7 @@ impl Settings {
             http_open_to_all: self.listen.http_open_to_all.unwrap_or_default(),
             allowed_origins: origins(self.bolt.allowed_origins)?,
             inside_names: inside_names(self.bolt.inside_names)?,
+            receive_timeout,
             max_connections: max_connections.map_or(DEFAULT_MAX_CONNECTIONS, |most| {
                 usize::try_from(most).unwrap_or(usize::MAX)
             }),
@@ -165,7 +169,7 @@ impl Settings {
             sources: self.import.into_config()?,
             raft: kotoba_raft::Settings { lease_reads, ..raft },
             log: self.log.into_config()?,
-            mark_every: MARK_EVERY,
+            stall_timeout,
             clock: Arc::new(SystemClock),
             link_filter: None,
         })
@@ -455,6 +459,12 @@ fn is_host_and_port(value: &str) -> bool {
     value
         .rsplit_once(':')
         .is_some_and(|(host, port)| !host.is_empty() && !host.contains([' ', '\t', ';']) && port.parse::<u16>().is_ok())
+}
+
+/// Returns none for 0, and for an absent setting.
+fn optional_timeout(key: &'static str, seconds: Option<u64>, least: u64) -> Result<Option<Duration>, Impossible> {
+    let seconds = in_range(key, seconds.filter(|seconds| *seconds > 0), least..=DAY_MS / 1_000)?;
+    Ok(seconds.map(Duration::from_secs))
 }
 
 #[cfg(test)]

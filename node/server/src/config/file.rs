@@ -209,6 +209,15 @@ pub struct BoltSettings {
         value_delimiter = ','
     )]
     pub inside_names: Option<Vec<String>>,
+    /// Time after which a driver gives up a member that has fallen silent, in seconds. Some drivers also need to send
+    /// each message within it. 0 means 6 for three or more members, 10 with regions, and otherwise 120
+    #[arg(
+        id = "bolt.receive_timeout_s",
+        long = "receive-timeout-s",
+        value_name = "SECONDS",
+        env = "KOTOBA_RECEIVE_TIMEOUT_S"
+    )]
+    pub receive_timeout_s: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]
@@ -358,6 +367,15 @@ pub struct StorageSettings {
         env = "KOTOBA_RESERVE_MIB"
     )]
     pub reserve_mib: Option<u64>,
+    /// Time after which the process ends if a sync of its log hangs, in seconds; 0 means never. The member hands over
+    /// its leaders and clients after 3 s in any case
+    #[arg(
+        id = "storage.stall_timeout_s",
+        long = "stall-timeout-s",
+        value_name = "SECONDS",
+        env = "KOTOBA_STALL_TIMEOUT_S"
+    )]
+    pub stall_timeout_s: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Args, Deserialize, Serialize)]

@@ -42,8 +42,8 @@ pub const DEFAULT_MAX_CONNECTIONS: usize = 16_384;
 /// Probes and metrics.
 pub const DEFAULT_HTTP_PORT: u16 = 7680;
 
-/// What a copy of a disk can lack without being found out is what was logged in this time.
-pub const MARK_EVERY: Duration = Duration::from_secs(30);
+/// Longer than a network volume takes to fail over, which a restart would not shorten.
+const DEFAULT_STALL_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The settings a member runs with; nothing is optional any more.
 #[derive(Clone)]
@@ -59,6 +59,8 @@ pub struct Config {
     pub allowed_origins: Vec<String>,
     /// Host names whose clients can also reach the members directly.
     pub inside_names: Vec<String>,
+    /// The time after which drivers give up a silent connection; none: it follows from the cluster.
+    pub receive_timeout: Option<Duration>,
     /// Connections of clients; more are refused.
     pub max_connections: usize,
     /// host:port that other members reach; kept in the catalogue, so a name is better than an IP.
@@ -102,8 +104,8 @@ pub struct Config {
     /// Intervals and bounds of consensus and of the stores.
     pub raft: kotoba_raft::Settings,
     pub log: LogConfig,
-    /// How often the disk is marked while its log grows: a copy of it that is put in its place later is found out by that.
-    pub mark_every: Duration,
+    /// The process ends if a sync of its log has hung for this long; none: never.
+    pub stall_timeout: Option<Duration>,
     /// The time of day; tests set it.
     pub clock: Arc<dyn WallClock>,
     /// Cuts links between members, in tests.
@@ -192,6 +194,7 @@ impl Config {
             bolt: BoltSettings {
                 allowed_origins: Some(self.allowed_origins),
                 inside_names: Some(self.inside_names),
+                receive_timeout_s: Some(self.receive_timeout.map_or(0, |timeout| timeout.as_secs())),
             },
             membership: MembershipSettings {
                 heartbeat_interval_ms: millis(self.membership.heartbeat_interval),
@@ -216,6 +219,7 @@ impl Config {
                 scrub_interval_s: Some(self.integrity.scrub_interval.map_or(0, |interval| interval.as_secs())),
                 scrub_mib_per_s: Some(self.integrity.scrub_bytes_per_s >> 20),
                 reserve_mib: Some(self.reserve_bytes >> 20),
+                stall_timeout_s: Some(self.stall_timeout.map_or(0, |timeout| timeout.as_secs())),
             },
             queries: QuerySettings {
                 max_rows: Some(self.queries.max_rows),

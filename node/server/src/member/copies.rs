@@ -1,40 +1,41 @@
-//! Keeps an older or a second copy of a member's data directory from taking part.
+//! Keeps a disk that does not belong with those of the other members from taking part.
 //!
-//! Such a copy would vote for leaders without entries that its member has acknowledged. So each start marks the disk, and so
-//! does each half minute in which the log grew: a count that rises, and a random number. The member tells each mark to all
-//! others, which keep the newest. After a start it speaks with no member before the others have heard of its mark; one that knows
-//! of a mark that this disk never had refuses it.
+//! An older copy of a disk would vote for leaders without entries that its member has acknowledged. So each start marks the
+//! disk with a count that rises, a random number, and the end of the log. After a start, a member exchanges no message of Raft
+//! before it has compared its disk with the others: each side checks the other's marks against the last mark and the last
+//! position of the log that it has seen of it. docs/design/replication.md has the cases.
 //!
-//! Those that are silent are waited for no longer than a second, for a cluster has to come up with a majority: so a copy is not
-//! found out while all that know of a newer mark are down. One at least has to answer, where this member is no majority by
-//! itself. Members of older builds cannot tell, and count as having heard.
-//!
-//! A member that is moved has another address than the catalogue says. Where a process with the same disk still answers at the
-//! old one, the directory is a copy of what is in use.
-//!
-//! On Kubernetes a member never moves to another cluster: a disk whose members are in another one was copied with its volume. Its
-//! process speaks with no member, as those members may be running.
+//! Members that are silent are waited for no longer than a second, because a cluster has to come up with a majority. One at
+//! least has to answer, unless this member is a majority by itself.
 
 mod gate;
+mod hearing;
+pub mod log_ends;
 pub mod marks;
+mod refusal;
+mod repair;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::convert::Infallible;
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
-use kotoba_cluster::peers::clients::{PEER_FORMAT, client_at, lazy_channel};
-use kotoba_proto::v1::admin_service_client::AdminServiceClient;
-use kotoba_proto::v1::{Envelope, TellMarkRequest, WhoAmIRequest};
+use kotoba_cluster::peers::clients::client_at;
+use kotoba_proto::v1::peer_service_client::PeerServiceClient;
+use kotoba_proto::v1::{DiskDescription, TellMarkRequest};
 use kotoba_state::ids::MemberId;
 use kotoba_state::meta::MemberState;
 use tokio::time::{Instant, sleep, timeout};
 use tonic::Code;
-use tracing::{info, warn};
+use tonic::transport::Channel;
+use tracing::warn;
 
 pub use self::gate::Gate;
+pub use self::hearing::Hearing;
 use self::marks::History;
+pub use self::refusal::Copied;
+pub(super) use self::refusal::why_from_elsewhere;
 use super::Process;
 use super::identity::Assignment;
 use super::runtime::MemberRuntime;
@@ -47,179 +48,127 @@ const ADDRESSES_ARE_OLD_AFTER: Duration = Duration::from_secs(10);
 const ASK_AGAIN_AFTER: Duration = Duration::from_millis(50);
 const TELL_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
-/// What a process with a copy says, and does nothing else.
+/// The result of comparing this disk with that of another member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Copied<'a> {
-    /// Another member knows of a mark that this disk never had.
-    Superseded { member: MemberId, by: MemberId },
-    /// The disk is in use at another address.
-    InUse { member: MemberId, address: &'a str },
-    /// The disk is from another cluster on Kubernetes.
-    FromElsewhere {
-        member: MemberId,
-        from: Home<'a>,
-        here: Home<'a>,
-    },
-    /// The member is known by another disk.
-    OtherDisk {
-        member: MemberId,
-        disk_id: &'a str,
-        known: &'a str,
-    },
-}
-
-impl std::fmt::Display for Copied<'_> {
-    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Copied::Superseded { member, by } => write!(
-                out,
-                "this data directory is an older or a second copy of the directory of member {member}: member {by} \
-                 has seen a later start from another copy, so acknowledged writes may be missing here. Start the \
-                 member from that other copy. If it is lost, and a majority of the other members is healthy, stop \
-                 this process, empty its data directory, and start it again to join as a new member. Do this for one \
-                 member at a time"
-            ),
-            Copied::OtherDisk { member, disk_id, known } => write!(
-                out,
-                "identity.json in this data directory names disk {disk_id}, and the disk of member {member} is {known}: was the \
-                 file changed, or copied from elsewhere? write {known} there again, then start this process again"
-            ),
-            Copied::FromElsewhere { member, from, here } => write!(
-                out,
-                "this disk is a copy of member {member}'s of {from}, and this process is of {here}: it takes no part, or it would \
-                 take that member's place; give it an empty disk, or start the copied disks under that name and namespace while \
-                 the original is gone"
-            ),
-            Copied::InUse { member, address } => write!(
-                out,
-                "this data directory is a copy of member {member}'s, which runs at {address}; to move that member, stop it \
-                 there, then start this process again; to add a member, start this process with an empty data directory"
-            ),
-        }
-    }
-}
-
-/// The cluster on Kubernetes that a member's address names: `POD.CLUSTER-peers.NAMESPACE.svc`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Home<'a> {
-    cluster: &'a str,
-    namespace: &'a str,
-}
-
-impl<'a> Home<'a> {
-    /// None where the address is not one of a pod.
-    fn of(address: &'a str) -> Option<Self> {
-        let (host, _) = address.rsplit_once(':')?;
-        let mut labels = host.split('.').skip(1);
-        let cluster = labels.next()?.strip_suffix("-peers")?;
-        let namespace = labels.next()?;
-        (labels.next() == Some("svc")).then_some(Home { cluster, namespace })
-    }
-}
-
-impl std::fmt::Display for Home<'_> {
-    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(out, "cluster {} in namespace {}", self.cluster, self.namespace)
-    }
-}
-
-/// Why the member of this disk takes no part at this address, where it was with others at those.
-pub(super) fn why_from_elsewhere<'a>(
-    member: MemberId,
-    before: impl IntoIterator<Item = &'a str>,
-    here: &'a str,
-) -> Option<String> {
-    let here = Home::of(here)?;
-    let from = before.into_iter().filter_map(Home::of).find(|home| *home != here)?;
-    Some(Copied::FromElsewhere { member, from, here }.to_string())
-}
-
-/// What another member makes of this one's mark.
-enum Reply {
-    /// It has heard, or is of a build that cannot tell.
-    Heard,
+enum Comparison {
+    /// The disks belong together, or the other member is of a release that cannot tell.
+    Matching,
     Silent,
-    /// It knows of a mark that this disk never had.
-    Superseded,
+    /// This disk lacks what the other member has seen of it.
+    OwnIsOlder,
+    /// The other disk is an older copy, and its member does not vote.
+    OtherAbstains,
+    /// The other disk is an older copy, and its member still votes.
+    OtherIsOlder {
+        has_served: bool,
+    },
 }
 
-/// Marks the disk, tells the others, and lets the member take part once they have heard. Then it goes on telling, until
-/// cancelled or refused.
+/// Marks the disk, compares it with the others, and lets the member take part if they belong together. It then compares the disk
+/// with the members that return, until it is cancelled or refused.
 pub(super) async fn watch(process: Arc<Process>, running: Arc<MemberRuntime>, assignment: Assignment) {
     let watcher = Watcher {
         process,
         running,
         assignment,
-        heard: BTreeSet::new(),
         began: Instant::now(),
     };
-    let cancel = watcher.process.member_cancel.clone();
-    cancel.run_until_cancelled_owned(watcher.run()).await;
+    let Some(Err(reason)) = watcher.process.member_cancel.run_until_cancelled(watcher.watch()).await else {
+        return;
+    };
+    watcher.process.refuse(reason);
 }
 
 struct Watcher {
     process: Arc<Process>,
     running: Arc<MemberRuntime>,
     assignment: Assignment,
-    /// Members that have heard of the newest mark.
-    heard: BTreeSet<MemberId>,
     began: Instant,
 }
 
 impl Watcher {
-    async fn run(mut self) {
-        let Err(reason) = self.watch().await;
-        self.process.refuse(reason);
-    }
-
     /// Ends with the reason to refuse this disk.
-    async fn watch(&mut self) -> Result<Infallible, String> {
+    async fn watch(&self) -> Result<Infallible, String> {
         self.check_disk().await?;
         self.mark().await;
-        while !self.tell_others().await? {
-            tokio::select! {
-                () = self.process.asked.notified() => {}
-                () = sleep(ASK_AGAIN_AFTER) => {}
-            }
+        if self.process.with_marks(|marks| marks.is_older()).await || self.is_found_older_at_start().await? {
+            self.repair().await?;
         }
         self.process.gate.open();
-        let (mut marked_at, mut logged) = (Instant::now(), self.logged());
-        loop {
+        self.process.fitness.set_copied_disk(None);
+        while !self.is_found_older(&self.compare_with_others().await).await? {
             sleep(TELL_AGAIN_AFTER).await;
-            if marked_at.elapsed() >= self.process.config.mark_every {
-                // One that no member has heard of is not followed by another: a copy must not get ahead of its original by itself.
-                if !self.heard.is_empty() && self.logged() != logged {
-                    self.mark().await;
-                }
-                // All are told again: one may be of a newer build now.
-                self.heard.clear();
-                (marked_at, logged) = (Instant::now(), self.logged());
-            }
-            self.tell_others().await?;
         }
-    }
-
-    /// What has been logged since the start.
-    fn logged(&self) -> u64 {
-        self.running.groups.counts().log_bytes
+        // Its replicas may lead or have votes under way, so the repair needs a new start.
+        self.process.end_with(
+            "a member that was unreachable at the start has shown that this disk is an older copy; the next start repairs it"
+                .to_owned(),
+        );
+        std::future::pending().await
     }
 
     /// A full disk may not take the mark; its member then goes by the last one.
     async fn mark(&self) {
-        let marks = self.process.marks.clone();
-        let mark = move || {
-            let mut marks = marks.lock().unwrap_or_else(PoisonError::into_inner);
-            marks.mark(rand::random())
-        };
-        match tokio::task::spawn_blocking(mark).await {
-            Ok(Ok(())) => {}
-            Ok(Err(error)) => {
-                warn!(%error, "this disk cannot be marked: a copy of it that is started later may not be found out")
+        let positions = self.running.groups.log_positions();
+        let frame = positions.frame_at_start();
+        if let Err(error) = self
+            .process
+            .with_marks(move |marks| marks.mark(rand::random(), frame))
+            .await
+        {
+            warn!(%error, "this disk cannot be marked: a copy of it that is started later may not be found out");
+        }
+        positions.set_start(self.process.with_marks(|marks| marks.own().count).await);
+        self.process.hearing.note_own_mark();
+    }
+
+    /// Compares the disk until the member may take part, or the disk is known to be an older copy.
+    async fn is_found_older_at_start(&self) -> Result<bool, String> {
+        loop {
+            let compared = self.compare_with_others().await;
+            if self.is_found_older(&compared).await? {
+                return Ok(true);
             }
-            Err(panic) => warn!(error = %panic, "this disk cannot be marked"),
+            let must_wait = compared
+                .values()
+                .any(|one| matches!(one, Comparison::OtherIsOlder { .. }));
+            if !must_wait && self.has_heard_enough() {
+                return Ok(false);
+            }
+            let explanation = why_newer_disk_waits(&compared).filter(|_| self.began.elapsed() > 2 * ANSWER_WITHIN);
+            let pause = if explanation.is_some() {
+                TELL_AGAIN_AFTER
+            } else {
+                ASK_AGAIN_AFTER
+            };
+            self.process.fitness.set_copied_disk(explanation);
+            sleep(pause).await;
         }
     }
 
+    /// Notes on the disk that it is an older copy, if a comparison says so. A later start may find no member that knows it.
+    async fn is_found_older(&self, compared: &BTreeMap<MemberId, Comparison>) -> Result<bool, String> {
+        let Some((by, _)) = compared.iter().find(|(_, one)| **one == Comparison::OwnIsOlder) else {
+            return Ok(false);
+        };
+        warn!(%by, "another member has seen writes on this disk that are missing now");
+        self.change_marks(|marks| marks.set_older(true)).await?;
+        Ok(true)
+    }
+
+    async fn change_marks(
+        &self,
+        change: impl FnOnce(&mut marks::Marks) -> std::io::Result<()> + Send + 'static,
+    ) -> Result<(), String> {
+        self.process.with_marks(change).await.map_err(|error| {
+            format!(
+                "this data directory is an older copy, and cannot be repaired because marks.json cannot be written \
+                 ({error}): make room on the disk, then start this process again"
+            )
+        })
+    }
+
+    /// Returns the peer addresses of the other members.
     fn others(&self) -> BTreeMap<MemberId, String> {
         let catalogue = self.running.catalogue.get();
         let current = catalogue
@@ -235,62 +184,90 @@ impl Watcher {
         others
     }
 
-    /// Tells those that have not heard yet; says whether enough have for this member to take part, and fails where one refuses
-    /// this disk.
-    async fn tell_others(&mut self) -> Result<bool, String> {
-        let others = self.others();
-        let own = {
-            let marks = self.process.marks.lock().unwrap_or_else(PoisonError::into_inner);
-            marks.own().clone()
-        };
-        let left = others.iter().filter(|(member, _)| !self.heard.contains(member));
-        let told = left.map(|(member, address)| {
-            let told = self.tell_one(*member, address, &own);
-            async move { (*member, told.await) }
-        });
-        let replies = join_all(told).await;
-        for (by, reply) in replies {
-            match reply {
-                Reply::Heard => drop(self.heard.insert(by)),
-                Reply::Silent => {}
-                Reply::Superseded => {
-                    let member = self.running.me;
-                    return Err(Copied::Superseded { member, by }.to_string());
-                }
-            }
-        }
-        Ok(self.may_take_part(&others))
-    }
-
-    async fn tell_one(&self, member: MemberId, address: &str, own: &History) -> Reply {
+    /// Returns a client that does not pass the gate.
+    fn client_of(&self, member: MemberId, address: &str) -> Option<PeerServiceClient<Channel>> {
         if self.process.gate.is_cut(self.running.me, member) {
-            return Reply::Silent;
+            return None;
         }
-        let request = TellMarkRequest {
-            envelope: Some(Envelope {
-                cluster_id: self.running.cluster_id.clone(),
-                from_member_id: self.running.me.0,
-                to_member_id: member.0,
-                format: PEER_FORMAT,
-            }),
-            count: own.count,
-            numbers: own.numbers.clone(),
-        };
-        let Ok(mut client) = client_at(&self.process.connector, address, ANSWER_WITHIN) else {
-            return Reply::Silent;
-        };
-        match timeout(ANSWER_WITHIN, client.tell_mark(request)).await {
-            Ok(Ok(answer)) if answer.get_ref().superseded => Reply::Superseded,
-            Ok(Ok(_)) => Reply::Heard,
-            Ok(Err(status)) if status.code() == Code::Unimplemented => Reply::Heard,
-            Ok(Err(_)) | Err(_) => Reply::Silent,
-        }
+        client_at(&self.process.connector, address, ANSWER_WITHIN).ok()
     }
 
-    fn may_take_part(&self, others: &BTreeMap<MemberId, String>) -> bool {
+    /// Leaves out the members whose disks have matched since their last start.
+    async fn compare_with_others(&self) -> BTreeMap<MemberId, Comparison> {
+        let hearing = &self.process.hearing;
+        let mut others = self.others();
+        others.retain(|member, _| !hearing.has_matched(*member));
+        let comparisons = others.iter().map(|(member, address)| async move {
+            let comparison = self.compare_with(*member, address).await.unwrap_or(Comparison::Silent);
+            (*member, comparison)
+        });
+        join_all(comparisons).await.into_iter().collect()
+    }
+
+    async fn compare_with(&self, member: MemberId, address: &str) -> Option<Comparison> {
+        let mut client = self.client_of(member, address)?;
+        let own = self.process.with_marks(|marks| marks.own().clone()).await;
+        let request = TellMarkRequest {
+            envelope: self.running.peers.envelope(member),
+            count: own.count,
+            numbers: own.numbers,
+            frames_at_starts: own.frames_at_starts.into_iter().collect(),
+        };
+        let answer = match timeout(ANSWER_WITHIN, client.tell_mark(request)).await.ok()? {
+            Ok(answer) => answer.into_inner(),
+            Err(status) if status.code() == Code::Unimplemented => Default::default(),
+            Err(_) => return None,
+        };
+        let Some(disk) = answer.disk else {
+            if answer.superseded {
+                return Some(Comparison::OwnIsOlder);
+            }
+            self.process.hearing.note_match(member, None);
+            return Some(Comparison::Matching);
+        };
+        let comparison = self.judge(member, answer.superseded, &disk).await;
+        if comparison == Comparison::Matching {
+            self.process.hearing.note_match(member, Some(disk.count));
+        }
+        Some(comparison)
+    }
+
+    async fn judge(&self, member: MemberId, is_superseded: bool, disk: &DiskDescription) -> Comparison {
+        // A cluster that has continued is not stopped for a member that returns with lost writes, or for a read replica. That
+        // member stays out instead.
+        let prevails = disk.read_replica || self.running.has_gateway() && !disk.has_served;
+        if is_superseded {
+            return if prevails {
+                Comparison::Silent
+            } else {
+                Comparison::OwnIsOlder
+            };
+        }
+        if disk.is_older {
+            return Comparison::OtherAbstains;
+        }
+        let told = History {
+            count: disk.count,
+            numbers: disk.numbers.clone(),
+            frames_at_starts: disk.frames_at_starts.clone().into_iter().collect(),
+        };
+        let seen = self.running.groups.log_positions().of(member);
+        let is_older = self
+            .process
+            .with_marks(move |marks| marks.is_superseded(member, &told, seen));
+        if is_older.await && !disk.read_replica {
+            let has_served = disk.has_served;
+            return Comparison::OtherIsOlder { has_served };
+        }
+        Comparison::Matching
+    }
+
+    fn has_heard_enough(&self) -> bool {
         let catalogue = self.running.catalogue.get();
+        let others = self.others();
+        let has_matched = |member: &MemberId| self.process.hearing.has_matched(*member);
         let mut awaited = others.keys().filter(|member| !catalogue.is_read_replica(**member));
-        if awaited.all(|member| self.heard.contains(member)) {
+        if awaited.all(has_matched) {
             return true;
         }
         let waited = self.began.elapsed();
@@ -300,80 +277,33 @@ impl Watcher {
                 .values()
                 .any(|member| member.meta_voter && member.id != self.running.me);
         let was_tried = self.process.gate.was_tried();
-        let suffices = is_alone || !self.heard.is_empty() || (was_tried && waited >= ADDRESSES_ARE_OLD_AFTER);
+        let suffices = is_alone || others.keys().any(has_matched) || (was_tried && waited >= ADDRESSES_ARE_OLD_AFTER);
         suffices && waited >= ANSWER_WITHIN
-    }
-
-    /// An error where the catalogue here speaks against this disk; it may be older, but what it says of disks holds for ever.
-    async fn check_disk(&self) -> Result<(), String> {
-        let member = self.running.me;
-        let Some(known) = self.running.catalogue.get().members.get(&member).cloned() else {
-            return Ok(());
-        };
-        let disk_id = self.process.disk_id();
-        if disk_id != known.disk_id {
-            let (disk_id, known) = (disk_id.as_str(), known.disk_id.as_str());
-            return Err(Copied::OtherDisk { member, disk_id, known }.to_string());
-        }
-        let here = &self.process.config.peer_advertise;
-        if let Some(reason) = why_from_elsewhere(member, [known.peer_address.as_str()], here) {
-            return Err(reason);
-        }
-        match self.where_in_use(known.peer_address).await.as_deref() {
-            Some(address) => Err(Copied::InUse { member, address }.to_string()),
-            None => Ok(()),
-        }
-    }
-
-    /// The address at which another process uses this very disk; `before` is that of the last start.
-    async fn where_in_use(&self, before: String) -> Option<String> {
-        let here = &self.process.config.peer_advertise;
-        if before == *here {
-            return None;
-        }
-        let channel = lazy_channel(&self.process.connector, &before, ANSWER_WITHIN).ok()?;
-        let mut client = AdminServiceClient::new(channel);
-        let answer = timeout(ANSWER_WITHIN, client.who_am_i(WhoAmIRequest {}))
-            .await
-            .ok()?
-            .ok()?;
-        let answer = answer.into_inner();
-        info!(before, here, "this member has moved");
-        // Under both addresses it may be this process that answers.
-        (answer.disk_id == self.process.disk_id() && answer.peer_address != *here).then_some(before)
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+/// Explains why a member whose own disk is in order does not take part.
+fn why_newer_disk_waits(compared: &BTreeMap<MemberId, Comparison>) -> Option<String> {
+    let members_with = |wanted: Comparison| {
+        let members = compared.iter().filter(|(_, one)| **one == wanted);
+        Some(named(members.map(|(member, _)| *member))).filter(|names| !names.is_empty())
+    };
+    let continued = members_with(Comparison::OtherIsOlder { has_served: true }).map(|members| {
+        format!(
+            "its disk holds writes that may be missing in the cluster, because {members} continued from an older copy. \
+             To save these writes, stop this process and run `kotoba backup create --from-disk` on its data directory. \
+             Then empty the directory, and start the process again to join as a new member"
+        )
+    });
+    continued.or_else(|| {
+        let members = members_with(Comparison::OtherAbstains)?;
+        Some(format!(
+            "its disk is from a later moment than that of {members}. {}",
+            repair::RESCUE
+        ))
+    })
+}
 
-    const HERE: &str = "g-1.g-peers.prod.svc:7690";
-
-    fn why(before: &[&str], here: &str) -> Option<String> {
-        why_from_elsewhere(MemberId(2), before.iter().copied(), here)
-    }
-
-    #[test]
-    fn a_disk_from_another_namespace_or_cluster_is_refused() {
-        for from in [
-            "g-0.g-peers.test.svc:7690",
-            "h-0.h-peers.prod.svc:7690",
-            "g-0.g-peers.test.svc.cluster.local:7690",
-        ] {
-            let told = why(&["g-2.g-peers.prod.svc:7690", from], HERE).unwrap();
-            assert!(told.contains("member 2's of cluster"), "{told}");
-        }
-    }
-
-    #[test]
-    fn a_disk_that_stays_in_its_cluster_is_taken_wherever_its_process_runs() {
-        assert_eq!(why(&["g-2.g-peers.prod.svc:7690"], HERE), None);
-        assert_eq!(why(&["g-2.g-peers.prod.svc.cluster.local:7690"], HERE), None);
-        assert_eq!(why(&[], HERE), None);
-        for elsewhere in ["127.0.0.1:7690", "[::1]:7690", "db-1.example.org:7690", "db-1:7690"] {
-            assert_eq!(why(&[elsewhere], HERE), None);
-            assert_eq!(why(&["g-2.g-peers.prod.svc:7690"], elsewhere), None);
-        }
-    }
+fn named(members: impl IntoIterator<Item = MemberId>) -> String {
+    Vec::from_iter(members.into_iter().map(|member| format!("member {member}"))).join(" and ")
 }

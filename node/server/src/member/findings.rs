@@ -22,7 +22,7 @@ use crate::disk_space::Mib;
 /// A process that takes no part in its cluster, but says why, does so by then.
 const REASON_WITHIN: Duration = Duration::from_secs(1);
 
-/// Why silent members take no part, by their ids, where their processes say so.
+/// Why silent members take no part or cannot work, by their ids, where their processes say so.
 type Refused = BTreeMap<u64, String>;
 
 /// Of the cluster, and of the member that gave its status.
@@ -42,16 +42,23 @@ pub async fn check(status: &GetStatusResponse, process: &Process) -> CheckHealth
     health
 }
 
-/// Asks the processes of silent members why they are.
+/// Asks the processes of silent members why they are. Without a meta leader it is not known which are silent, so all are asked.
 async fn ask_silent(status: &GetStatusResponse, process: &Process) -> Refused {
-    let silent = status.members.iter().filter(|member| is_silent(member));
+    let is_unknown = |member: &MemberStatus| !status.linearizable && member.state() != MemberState::Removed;
+    let members = status.members.iter();
+    let silent = members.filter(|member| is_silent(member) && member.impairment.is_empty() || is_unknown(member));
     let asked = silent.map(|member| async move {
         let channel = lazy_channel(&process.connector, &member.peer_address, REASON_WITHIN).ok()?;
         let mut process = AdminServiceClient::new(channel);
         let answer = tokio::time::timeout(REASON_WITHIN, process.who_am_i(WhoAmIRequest {})).await;
         let answer = answer.ok()?.ok()?.into_inner();
-        let is_refused = answer.member_id == member.id && !answer.refused.is_empty();
-        is_refused.then_some((member.id, answer.refused))
+        let is_member = answer.member_id == member.id && answer.cluster_id == status.cluster_id;
+        let reason = match (answer.refused.as_str(), answer.impairment.as_str()) {
+            ("", "") => return None,
+            ("", impairment) => format!("cannot work: {impairment}"),
+            (refused, _) => format!("takes no part: {refused}"),
+        };
+        is_member.then_some((member.id, reason))
     });
     join_all(asked).await.into_iter().flatten().collect()
 }
@@ -221,6 +228,30 @@ fn is_silent(member: &MemberStatus) -> bool {
     is_silent && member.state() != MemberState::Removed
 }
 
+/// A member that is still joining is not expected to work.
+fn is_impaired(member: &MemberStatus) -> bool {
+    !member.impairment.is_empty() && matches!(member.state(), MemberState::Active | MemberState::Draining)
+}
+
+fn of_lagging_replicas(status: &GetStatusResponse, member: &MemberStatus) -> Option<String> {
+    let replicas = status.partitions.iter().flat_map(|partition| &partition.replicas);
+    let lagging = replicas.filter(|replica| {
+        replica.member_id == member.id
+            && replica.role() == ReplicaRole::Voter
+            && replica.out_of_sync
+            && !replica.diverged
+    });
+    let count = lagging.count();
+    let MemberStatus { id, peer_address, .. } = member;
+    let partitions = if count == 1 { "partition" } else { "partitions" };
+    (count > 0).then(|| {
+        format!(
+            "member {id} at {peer_address} is not in sync in {count} {partitions}: it catches up by itself; if that does \
+             not end, check its log, its disk and its links to the other members"
+        )
+    })
+}
+
 /// The member that is in the place of a failed one, with another disk.
 fn successor<'a>(status: &'a GetStatusResponse, failed: &MemberStatus) -> Option<&'a MemberStatus> {
     status.members.iter().find(|other| {
@@ -234,23 +265,31 @@ fn of_member(status: &GetStatusResponse, member: &MemberStatus, refused: &Refuse
     let MemberStatus { id, peer_address, .. } = member;
     let has_failed = member.health() == MemberHealth::Failed;
     let successor = successor(status, member).filter(|_| has_failed);
-    if is_silent(member) {
-        findings.push(match (refused.get(id), successor) {
-            (Some(reason), _) => format!("member {id} at {peer_address} takes no part: {reason}"),
-            (None, Some(successor)) => format!(
+    if let Some(reason) = refused.get(id) {
+        findings.push(format!("member {id} at {peer_address} {reason}"));
+    } else if is_impaired(member) {
+        findings.push(format!(
+            "member {id} at {peer_address} cannot work: {}",
+            member.impairment
+        ));
+    } else if is_silent(member) {
+        findings.push(match successor {
+            Some(successor) => format!(
                 "member {id} at {peer_address} has lost its disk, and member {} is in its place: {} of its copies \
                  are still to be rebuilt, which happens automatically",
                 successor.id, member.replicas
             ),
-            (None, None) if has_failed && member.gone && member.replicas == 0 => format!(
+            None if has_failed && member.gone && member.replicas == 0 => format!(
                 "member {id} at {peer_address} has failed, and its copies are now on other members: start it again, \
                  or remove it: kotoba member remove {id}"
             ),
-            (None, None) => format!(
+            None => format!(
                 "member {id} at {peer_address} is {}: is its process running, and its network up?",
                 if has_failed { "failed" } else { "silent" },
             ),
         });
+    } else if !member.disk_full {
+        findings.extend(of_lagging_replicas(status, member));
     }
     if member.disk_full {
         findings.push(format!(
@@ -286,6 +325,9 @@ fn of_partition(partition: &PartitionStatus) -> Vec<String> {
 }
 
 fn what_to_do_first(status: &GetStatusResponse) -> &'static str {
+    if status.members.iter().any(is_impaired) {
+        return "stop no member while another one cannot work";
+    }
     let mut silent = status.members.iter().filter(|member| is_silent(member)).peekable();
     if silent.peek().is_none() {
         return "some of their replicas are catching up or being rebuilt; stop no member before that is done";

@@ -8,6 +8,7 @@ pub mod copies;
 mod damage;
 pub mod directory;
 pub mod findings;
+pub mod fitness;
 mod founding;
 pub mod identity;
 pub mod in_sync;
@@ -32,12 +33,11 @@ use std::time::Instant;
 
 pub use founding::{FoundError, FoundingRequest};
 use kotoba_gateway::admission::Admission;
-use kotoba_state::ids::MemberId;
 use kotoba_tls::Connector;
 use kotoba_transaction::completion::{Panicked, run_to_completion};
 pub use ready::NO_MAJORITY;
 pub use security::role_message;
-use tokio::sync::{Notify, OnceCell};
+use tokio::sync::OnceCell;
 use tokio_util::sync::CancellationToken;
 use tracing::{error, info, warn};
 
@@ -45,9 +45,10 @@ use crate::audit::Audit;
 use crate::config::Config;
 use crate::disk_space::Space;
 use crate::listen::Certificates;
-use crate::member::copies::Gate;
-use crate::member::copies::marks::{History, Mark, Marks, MarksError};
+use crate::member::copies::marks::{Marks, MarksError};
+use crate::member::copies::{Gate, Hearing};
 use crate::member::directory::{Directory, DirectoryError};
+use crate::member::fitness::Fitness;
 use crate::member::identity::{Assignment, Identity, IdentityError};
 use crate::member::runtime::{MemberRuntime, StartError};
 
@@ -111,8 +112,8 @@ pub struct Process {
     /// Closed until the member may take part in its cluster.
     pub gate: Arc<Gate>,
     marks: Arc<Mutex<Marks>>,
-    /// Another member has told its mark: it may not have answered before.
-    asked: Notify,
+    hearing: Hearing,
+    pub fitness: Fitness,
     /// Why this disk takes no part in its cluster.
     refused: OnceLock<String>,
     running: OnceCell<OpaqueRuntime>,
@@ -157,7 +158,8 @@ impl Process {
             cancel,
             identity: Mutex::new(identity),
             marks: Arc::new(Mutex::new(marks)),
-            asked: Notify::new(),
+            hearing: Hearing::default(),
+            fitness: Fitness::default(),
             refused: OnceLock::new(),
             running: OnceCell::new(),
             fatal: Arc::default(),
@@ -205,6 +207,10 @@ impl Process {
         let others = assignment.peers.iter().map(|peer| peer.address.as_str());
         if let Some(reason) = copies::why_from_elsewhere(assignment.member, others, &self.config.peer_advertise) {
             self.refuse(reason);
+        }
+        if self.with_marks(|marks| marks.has_other_history()).await {
+            let member = assignment.member;
+            self.refuse(copies::Copied::OtherHistory { member }.to_string());
         }
         if self.refused.get().is_some() {
             return Ok(());
@@ -287,18 +293,6 @@ impl Process {
         }
     }
 
-    /// Takes note of the newest mark of another member's disk; an error where that disk never had the one that is known here.
-    pub async fn hear_mark(&self, member: MemberId, told: History) -> Result<(), Mark> {
-        let marks = self.marks.clone();
-        let hear = move || {
-            let mut marks = marks.lock().unwrap_or_else(PoisonError::into_inner);
-            marks.hear(member, &told)
-        };
-        let heard = tokio::task::spawn_blocking(hear).await;
-        self.asked.notify_one();
-        heard.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic()))
-    }
-
     pub fn disk_id(&self) -> String {
         self.identity().disk_id().to_owned()
     }
@@ -310,6 +304,12 @@ impl Process {
     /// Why the process ended itself, if it did.
     pub fn fatal(&self) -> Option<String> {
         self.fatal.get().cloned()
+    }
+
+    /// Ends the process with a failure.
+    fn end_with(&self, reason: String) {
+        let _ = self.fatal.set(reason);
+        self.cancel.cancel();
     }
 
     fn finish_founding(&self) -> Result<(), IdentityError> {

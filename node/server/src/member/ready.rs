@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use kotoba_state::meta::MemberState;
 
 use super::Process;
+use super::fitness::Impairment;
 use super::runtime::MemberRuntime;
 
 const NO_CERTIFICATE: &str = "members of this cluster speak only TLS, and this one has no certificate: set tls.dir to a folder from `kotoba cert member`";
@@ -24,6 +25,16 @@ impl Process {
         }
         let running = self.running().ok_or_else(|| self.why_not_running())?;
         running.ready()
+    }
+
+    /// Returns why a load balancer should send no clients here. Unlike [`Self::ready`], this includes impairments.
+    pub fn wants_clients(&self) -> Result<(), String> {
+        match self.fitness.refusal() {
+            // These members are kept for Eventual reads.
+            Some(Impairment::Isolated) if self.config.is_read_replica || self.fitness.is_last_resort() => self.ready(),
+            Some(impairment) => Err(format!("this member cannot work: {impairment}")),
+            None => self.ready(),
+        }
     }
 }
 

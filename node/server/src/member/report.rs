@@ -52,6 +52,7 @@ fn member(member: &MemberStatus, catalogue: &Catalogue, own: &Config) -> Value {
         ("dataBytes", number(member.data_bytes)),
         ("diskAvailableBytes", number(member.disk_available_bytes)),
         ("isDiskFull", member.disk_full.into()),
+        ("impairment", member.impairment.as_str().into()),
         ("waitingFor", member.waiting_for.as_str().into()),
     ]))
 }

@@ -32,7 +32,7 @@ use super::copies::{self, Gate};
 use super::identity::Assignment;
 use super::replicas::{ReplicaReconciler, ServePartition};
 use super::scrub::Scrubber;
-use super::{Process, addresses, changes, damage, founding, removed, restore, zone};
+use super::{Process, addresses, changes, damage, fitness, founding, removed, restore, zone};
 use crate::config::Config;
 use crate::disk_space::Space;
 use crate::member::status;
@@ -232,6 +232,7 @@ impl MemberRuntime {
         ));
         let driver = Driver {
             meta: self.meta.clone(),
+            groups: self.groups.clone(),
             client: self.meta_client.clone(),
             catalogue: self.catalogue.clone(),
             peers: self.peers.clone(),
@@ -264,6 +265,7 @@ impl MemberRuntime {
         let blocks = super::upgrade::write_blocks_when_allowed(self.clone());
         tokio::spawn(process.member_cancel.clone().run_until_cancelled_owned(blocks));
         tokio::spawn(removed::watch(self.clone(), process.clone()));
+        tokio::spawn(fitness::watch(process.clone(), self.clone()));
     }
 
     fn serve_partition(&self, settings: LeaderSettings) -> ServePartition {
@@ -404,7 +406,12 @@ impl MemberRuntime {
 
     /// The cluster's status as the leader of the meta group sees it; none where this member does not lead.
     pub async fn leader_status(&self) -> Option<GetStatusResponse> {
-        self.meta.read_barrier().await.ok()?;
+        let barrier = self.meta.read_barrier();
+        self.peers
+            .isolation
+            .unless_isolated(Duration::ZERO, barrier)
+            .await?
+            .ok()?;
         self.observed.borrow().as_ref()?;
         if self.catalogue.get().replay.is_some()
             && let Some(gateway) = self.gateway()

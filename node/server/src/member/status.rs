@@ -64,6 +64,7 @@ pub fn from_leader(running: &MemberRuntime, observation: &Observation) -> GetSta
             member.disk_available_bytes = answer.disk_available_bytes;
             member.disk_full = answer.disk_full;
             member.data_bytes = answer.data_bytes;
+            member.impairment.clone_from(&answer.impairment);
         }
     }
     status
@@ -169,6 +170,7 @@ fn member_status(
         disk_available_bytes: 0,
         disk_full: false,
         data_bytes: 0,
+        impairment: String::new(),
     }
 }
 

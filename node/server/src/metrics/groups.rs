@@ -164,6 +164,7 @@ mod tests {
 
     fn seen() -> GroupObservation {
         let progress = |matched_index, silent_ms| ReplicaProgress {
+            stuck_ms: 0,
             matched_index,
             silent_ms,
             lag_bytes: 0,

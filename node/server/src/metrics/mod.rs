@@ -8,6 +8,7 @@ mod admission;
 mod cluster;
 mod connections;
 mod disk;
+mod fitness;
 mod groups;
 mod process;
 mod requests;
@@ -58,13 +59,14 @@ impl Metrics {
             "The version of the running program, in the label; the value is always 1",
             Info::new(version),
         );
-        let ready = i64::from(self.process.ready().is_ok());
+        let ready = i64::from(self.process.wants_clients().is_ok());
         gauge(
             &mut registry,
             "ready",
             "1 if this member is ready to serve clients, otherwise 0",
             ready,
         );
+        fitness::register(&mut registry, &self.process);
         let capacity = self.process.space.reading();
         disk::register(&mut registry, capacity);
         connections::register(&mut registry, &self.client_connections);
@@ -98,7 +100,7 @@ impl Metrics {
 
 impl Probes for Metrics {
     fn ready(&self) -> Result<(), String> {
-        self.process.ready()
+        self.process.wants_clients()
     }
 
     fn in_sync(&self) -> BoxFuture<'_, Result<(), String>> {
@@ -109,6 +111,9 @@ impl Probes for Metrics {
     }
 
     fn restriction(&self) -> Option<String> {
+        if let Some(impairment) = self.process.fitness.impairment() {
+            return Some(impairment.to_string());
+        }
         let capacity = self.process.space.reading();
         capacity.is_short().then(|| {
             format!(

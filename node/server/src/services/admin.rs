@@ -11,13 +11,14 @@ use kotoba_proto::v1::{
     Assignment, BootstrapRequest, BootstrapResponse, CancelDrainRequest, CancelDrainResponse, DrainRequest,
     DrainResponse, FinishUpgradeRequest, FinishUpgradeResponse, JoinClusterRequest, JoinClusterResponse, PlannedMove,
     RebalanceRequest, RebalanceResponse, RemoveMemberRequest, RemoveMemberResponse, ScaleRequest, ScaleResponse,
-    SetRegionsRequest, SetRegionsResponse, WhoAmIRequest, WhoAmIResponse,
+    SetLastResortRequest, SetLastResortResponse, SetRegionsRequest, SetRegionsResponse, WhoAmIRequest, WhoAmIResponse,
 };
 use kotoba_state::ids::MemberId;
 use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL_OF_REGIONS, check_region_name};
 use kotoba_state::placement::MAX_REPLICATION_FACTOR;
 use tonic::{Request, Response, Status};
 
+use crate::member::fitness::Impairment;
 use crate::member::runtime::MemberRuntime;
 use crate::member::{FoundError, FoundingRequest, Process};
 use crate::services::client::not_running;
@@ -126,6 +127,14 @@ impl AdminService for AdminEndpoint {
         Ok(Response::new(FinishUpgradeResponse {}))
     }
 
+    async fn set_last_resort(
+        &self,
+        request: Request<SetLastResortRequest>,
+    ) -> Result<Response<SetLastResortResponse>, Status> {
+        self.process.fitness.set_last_resort(request.into_inner().last_resort);
+        Ok(Response::new(SetLastResortResponse {}))
+    }
+
     async fn drain(&self, request: Request<DrainRequest>) -> Result<Response<DrainResponse>, Status> {
         let (running, member) = self.about(request.into_inner().member_id)?;
         let then_remove = false;
@@ -186,6 +195,7 @@ async fn plan_rebalance(running: &MemberRuntime, now_ms: u64) -> Result<Vec<Plan
 pub fn who_am_i(process: &Process) -> WhoAmIResponse {
     let assignment = process.assignment();
     let config = &process.config;
+    let impairment = process.fitness.impairment();
     WhoAmIResponse {
         assignment: match assignment {
             Some(_) => Assignment::Assigned.into(),
@@ -211,6 +221,9 @@ pub fn who_am_i(process: &Process) -> WhoAmIResponse {
             .map(|loaded| loaded.digest.clone())
             .unwrap_or_default(),
         refused: process.refused().unwrap_or_default(),
+        isolated: impairment == Some(Impairment::Isolated),
+        impairment: impairment.map(|impairment| impairment.to_string()).unwrap_or_default(),
+        last_resort: process.fitness.is_last_resort(),
     }
 }
 

@@ -67,6 +67,14 @@ impl ClientEndpoint {
         }
     }
 
+    /// Sends a client that needs a majority to another member, if this one cannot work.
+    fn check_fitness(&self) -> Result<(), Status> {
+        match self.process.fitness.refusal() {
+            Some(impairment) => Err(status(Kind::NoLeader, format!("this member cannot work: {impairment}"))),
+            None => Ok(()),
+        }
+    }
+
     /// What to tell a client that says which slot it asks about and could have asked the leader of it.
     pub(super) fn route(&self, asked: &MetadataMap) -> Option<MetadataValue<Ascii>> {
         let slot = asked.get(SLOT_KEY)?.to_str().ok()?.parse().ok()?;
@@ -80,6 +88,7 @@ impl ClusterService for ClientEndpoint {
     type SubscribeEventsStream = Streamed<ClusterEvent>;
 
     async fn execute_operation(&self, request: Request<ExecuteOperationRequest>) -> Answer<ExecuteOperationResponse> {
+        self.check_fitness()?;
         let gateway = self
             .database(request.metadata(), request.extensions(), Actions::WRITING)
             .await?;
@@ -115,6 +124,9 @@ impl ClusterService for ClientEndpoint {
         let (headers, admitted, request) = request.into_parts();
         let default = self.gateway()?;
         let reading = convert::reading(&request).map_err(invalid)?;
+        if reading.needs_majority() {
+            self.check_fitness()?;
+        }
         let is_plain = request.cursor.is_empty() && request.order_by.is_empty() && !request.count_only;
         let query = match request.query {
             Some(Query {

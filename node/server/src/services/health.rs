@@ -71,7 +71,7 @@ fn changes(process: Arc<Process>, known: bool) -> impl Stream<Item = Result<Heal
 }
 
 fn status_of(process: &Process) -> ServingStatus {
-    match process.ready() {
+    match process.wants_clients() {
         Ok(()) => ServingStatus::Serving,
         Err(_) => ServingStatus::NotServing,
     }

@@ -14,14 +14,14 @@ use kotoba_cluster::timestamps::votes;
 use kotoba_proto::v1::change_replicas_request::Change;
 use kotoba_proto::v1::peer_service_server::PeerService;
 use kotoba_proto::v1::{
-    AssignRequest, AssignResponse, ChangeReplicasRequest, ChangeReplicasResponse, Envelope, GetMetaVoteRequest,
-    GetStatusResponse, GetTransactionRequest, GetTransactionResponse, LeaderStatusRequest, ListTransactionsRequest,
-    ListTransactionsResponse, MetaAnswer, MetaCommand, NotedDigest, ObserveReplicasRequest, ObserveReplicasResponse,
-    ObservedReplica, PartPartition, PartitionRequest, PartitionResponse, PartitionsRequest, PartitionsResponse,
-    PassOnRequest, PassOnResponse, ProjectionHostRequest, ProjectionHostResponse, ReadIndexesRequest,
-    ReadIndexesResponse, ReplicaProgress, RunFragmentRequest, RunFragmentResponse, SavedVote,
-    StatementStatisticsRequest, StatementStatisticsResponse, TakeTimestampsRequest, TakeTimestampsResponse,
-    TellMarkRequest, TellMarkResponse, WriteFenceRequest, WriteFenceResponse,
+    AssignRequest, AssignResponse, ChangeReplicasRequest, ChangeReplicasResponse, Envelope, GetLogEndsRequest,
+    GetLogEndsResponse, GetMetaVoteRequest, GetStatusResponse, GetTransactionRequest, GetTransactionResponse,
+    LeaderStatusRequest, ListTransactionsRequest, ListTransactionsResponse, MetaAnswer, MetaCommand, NotedDigest,
+    ObserveReplicasRequest, ObserveReplicasResponse, ObservedReplica, PartPartition, PartitionRequest,
+    PartitionResponse, PartitionsRequest, PartitionsResponse, PassOnRequest, PassOnResponse, ProjectionHostRequest,
+    ProjectionHostResponse, ReadIndexesRequest, ReadIndexesResponse, ReplicaProgress, RunFragmentRequest,
+    RunFragmentResponse, SavedVote, StatementStatisticsRequest, StatementStatisticsResponse, TakeTimestampsRequest,
+    TakeTimestampsResponse, TellMarkRequest, TellMarkResponse, WriteFenceRequest, WriteFenceResponse,
 };
 use kotoba_raft::{Group, MembershipError, ProposeError};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
@@ -31,7 +31,8 @@ use tonic::{Request, Response, Status};
 
 use super::joining::other_purpose;
 use crate::member::Process;
-use crate::member::copies::marks::History;
+use crate::member::copies::log_ends;
+use crate::member::fitness::Impairment;
 use crate::member::identity::{Assignment, PeerAddress};
 use crate::member::removed::answer_to_removed_member;
 use crate::member::runtime::MemberRuntime;
@@ -66,8 +67,7 @@ impl PeerEndpoint {
                 envelope.format
             )));
         }
-        let meant = envelope.cluster_id == running.cluster_id && envelope.to_member_id == running.me.0;
-        if !meant {
+        if !is_meant(&running, envelope) {
             return Err(Status::failed_precondition(format!(
                 "this is member {} of cluster {}, the message was for member {} of cluster {}",
                 running.me, running.cluster_id, envelope.to_member_id, envelope.cluster_id
@@ -295,20 +295,31 @@ impl PeerService for PeerEndpoint {
 
     async fn tell_mark(&self, request: Request<TellMarkRequest>) -> Answer<TellMarkResponse> {
         let request = request.into_inner();
-        let envelope = request.envelope.unwrap_or_default();
-        if !self.is_meant(&envelope) {
+        let envelope = request.envelope.clone().unwrap_or_default();
+        // The member knows what it has seen of the sender once its log is open, which is before it takes part.
+        let Some(running) = self.process.running().filter(|running| is_meant(running, &envelope)) else {
             return Err(Status::unavailable(
                 "the message is not meant for this process, as it is now",
             ));
-        }
-        let told = History {
-            count: request.count,
-            numbers: request.numbers,
         };
-        let heard = self.process.hear_mark(MemberId(envelope.from_member_id), told).await;
-        Ok(Response::new(TellMarkResponse {
-            superseded: heard.is_err(),
-        }))
+        let sender = MemberId(envelope.from_member_id);
+        let answer = self.process.hear_mark(&running, sender, request).await;
+        let answer = answer.ok_or_else(|| Status::unavailable("this member has not marked its disk yet"))?;
+        Ok(Response::new(answer))
+    }
+
+    async fn get_log_ends(&self, request: Request<GetLogEndsRequest>) -> Answer<GetLogEndsResponse> {
+        let envelope = request.into_inner().envelope.unwrap_or_default();
+        // A member that is not past its gate may have an older disk itself.
+        if !self.process.gate.is_open() || matches!(self.process.fitness.impairment(), Some(Impairment::CopiedDisk(_)))
+        {
+            return Err(Status::unavailable(
+                "this member has not confirmed that its own disk is current",
+            ));
+        }
+        let running = self.member(Some(&envelope))?;
+        let caller = MemberId(envelope.from_member_id);
+        Ok(Response::new(log_ends::answer(&running, caller).await))
     }
 
     async fn write_fence(&self, request: Request<WriteFenceRequest>) -> Answer<WriteFenceResponse> {
@@ -321,6 +332,8 @@ impl PeerService for PeerEndpoint {
     async fn observe_replicas(&self, request: Request<ObserveReplicasRequest>) -> Answer<ObserveReplicasResponse> {
         let request = request.into_inner();
         let running = self.member(request.envelope.as_ref())?;
+        let fitness = &self.process.fitness;
+        fitness.hear_leader(&request);
         let full = request.full_member_ids.into_iter().map(MemberId);
         running.short.tell(full.collect());
         running.last_observed.send_replace(std::time::Instant::now());
@@ -346,18 +359,14 @@ impl PeerService for PeerEndpoint {
             fence: self.process.fence(),
             has_certificate: self.process.certificates.loaded().is_some(),
             window_left_ms: self.process.window_left().map(|left| left.as_millis() as u64),
+            impairment: fitness.report(),
+            unfit_ms: fitness.unfit_for().map(|time| time.as_millis() as u64),
         }))
     }
 }
 
-impl PeerEndpoint {
-    /// As [`PeerEndpoint::member`], but before the member runs.
-    fn is_meant(&self, envelope: &Envelope) -> bool {
-        let is_me = |assignment: Assignment| {
-            envelope.cluster_id == assignment.cluster_id && envelope.to_member_id == assignment.member.0
-        };
-        self.process.refused().is_none() && !self.process.is_removed() && self.process.assignment().is_some_and(is_me)
-    }
+fn is_meant(running: &MemberRuntime, envelope: &Envelope) -> bool {
+    envelope.cluster_id == running.cluster_id && envelope.to_member_id == running.me.0
 }
 
 async fn answer_part(
@@ -425,6 +434,7 @@ fn observed(group: &Group) -> ObservedReplica {
                 matched_index: progress.matched_index,
                 silent_ms: progress.silent_ms,
                 lag_bytes: progress.lag_bytes,
+                stuck_ms: progress.stuck_ms,
             })
             .collect(),
         noted_digest: noted_digest_of(group),

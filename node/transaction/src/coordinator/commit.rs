@@ -413,6 +413,7 @@ impl<'a> Transaction<'a> {
                     return Err(CommitError::Conflict(format!("given up: {cause}")));
                 }
                 Ok(Reply::Status(TxnStatus::Gone)) => break,
+                Err(_) if self.coordinator.partitions.is_isolated() => break,
                 Ok(_) | Err(_) => sleep(ASK_AGAIN_AFTER).await,
             }
         }

@@ -101,6 +101,13 @@ impl AdminService for Member {
         Err(Status::unimplemented("not asked here"))
     }
 
+    async fn set_last_resort(
+        &self,
+        _: tonic::Request<kotoba_proto::v1::SetLastResortRequest>,
+    ) -> Result<Response<kotoba_proto::v1::SetLastResortResponse>, Status> {
+        Err(Status::unimplemented("not asked here"))
+    }
+
     async fn bootstrap(&self, _: tonic::Request<BootstrapRequest>) -> Result<Response<BootstrapResponse>, Status> {
         Err(Status::unimplemented("not asked here"))
     }

@@ -82,7 +82,7 @@ impl State {
             cluster_id: self.cluster_id.clone(),
             member_id: self.disks[pod].member_id,
             leader_member_id: leader.map_or(0, |(id, _)| *id),
-            linearizable: self.has_majority(),
+            linearizable: self.has_majority() && !self.isolated.contains_key(pod),
             members: self
                 .members
                 .iter()

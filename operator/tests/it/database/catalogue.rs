@@ -83,6 +83,8 @@ pub struct State {
     pub moves_finished: u64,
     /// Why processes do not use their disks, by the names of their pods.
     pub copies: BTreeMap<String, String>,
+    /// The pods whose members are cut off from all others, each with whether it was told to be the last resort.
+    pub isolated: BTreeMap<String, bool>,
     /// Answers no client but to WhoAmI.
     pub mute: bool,
     /// Does what it is told, and its answers are lost on the way.
@@ -118,6 +120,10 @@ impl State {
         })
     }
 
+    pub fn passes_probe(&self, pod: &str) -> bool {
+        self.is_ready(pod) && self.isolated.get(pod) != Some(&false)
+    }
+
     /// Members that were not removed.
     pub fn current(&self) -> impl Iterator<Item = (&u64, &Listed)> {
         self.members
@@ -126,7 +132,8 @@ impl State {
     }
 
     pub(super) fn runs(&self, member: &Listed) -> bool {
-        self.disks.values().any(|disk| disk.id == member.disk_id)
+        let mut disks = self.disks.iter();
+        disks.any(|(pod, disk)| disk.id == member.disk_id && !self.isolated.contains_key(pod))
     }
 
     pub(super) fn has_majority(&self) -> bool {

@@ -39,6 +39,16 @@ impl AdminService for Process {
         Err(Status::unimplemented("the operator has no business here"))
     }
 
+    async fn set_last_resort(
+        &self,
+        request: Request<v1::SetLastResortRequest>,
+    ) -> Result<Response<v1::SetLastResortResponse>, Status> {
+        if let Some(is_last_resort) = self.database.state().isolated.get_mut(&self.pod) {
+            *is_last_resort = request.into_inner().last_resort;
+        }
+        Ok(Response::new(v1::SetLastResortResponse {}))
+    }
+
     async fn who_am_i(&self, _: Request<v1::WhoAmIRequest>) -> Result<Response<v1::WhoAmIResponse>, Status> {
         let state = self.database.state();
         let disk = state
@@ -50,6 +60,7 @@ impl AdminService for Process {
         } else {
             v1::Assignment::Assigned
         };
+        let isolated = state.isolated.get(&self.pod);
         Ok(Response::new(v1::WhoAmIResponse {
             assignment: assignment.into(),
             disk_id: disk.id.clone(),
@@ -60,6 +71,9 @@ impl AdminService for Process {
             name: self.pod.clone(),
             ready: state.is_ready(&self.pod),
             refused: state.copies.get(&self.pod).cloned().unwrap_or_default(),
+            impairment: isolated.map_or("", |_| "it cannot reach a majority").to_owned(),
+            isolated: isolated.is_some(),
+            last_resort: isolated == Some(&true),
             certificates: state
                 .files_of(&self.pod)
                 .map(kotoba_tls::Files::digest)

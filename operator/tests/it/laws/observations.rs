@@ -36,6 +36,7 @@ fn answered(disk: u64, membership: Option<Membership>, is_copy: bool) -> Process
         membership,
         version: "1".into(),
         refused: is_copy.then(|| "its disk is a copy".to_owned()),
+        ..Identity::default()
     })
 }
 

@@ -3,6 +3,7 @@
 mod backups;
 mod copies;
 mod founding;
+mod isolation;
 mod issuers;
 mod jobs;
 mod logins;

@@ -29,10 +29,13 @@ impl Driver {
     }
 }
 
-/// How long a member has been silent; none where this leader has not heard from it at all.
+/// How long a member has been silent or unable to work; none where this leader has not heard from it at all.
 fn silence(member: &Member, observation: &Observation) -> Option<Duration> {
-    if member.meta_replica == observation.meta.replica || observation.members.contains_key(&member.id) {
+    if member.meta_replica == observation.meta.replica {
         return Some(Duration::ZERO);
+    }
+    if let Some(answer) = observation.members.get(&member.id) {
+        return Some(Duration::from_millis(answer.unfit_ms.unwrap_or(0)));
     }
     let progress = observation.meta.progress.get(&member.meta_replica)?;
     progress.silent_ms.map(Duration::from_millis)

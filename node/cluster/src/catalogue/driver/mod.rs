@@ -15,7 +15,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use futures::future::BoxFuture;
-use kotoba_raft::Group;
+use kotoba_raft::{Group, Groups};
 use kotoba_state::ids::{MemberId, PartitionId};
 use kotoba_state::meta::driver::{
     Policy, elected_leaders, follow_leaders, next_member_steps, next_meta_step, next_read_replica_steps, next_removal,
@@ -34,10 +34,13 @@ use crate::peers::clients::PeerClients;
 
 /// A command of the driver that is not logged by then is decided anew in the next pass.
 const PROPOSE_TIMEOUT: Duration = Duration::from_secs(5);
+/// A sync of the log that takes this long is slow.
+pub const SLOW_SYNC: Duration = Duration::from_secs(1);
 
 /// What the driver works with.
 pub struct Driver {
     pub meta: Group,
+    pub groups: Groups,
     pub client: MetaClient,
     pub catalogue: LocalCatalogue,
     pub peers: Arc<PeerClients>,
@@ -92,7 +95,9 @@ impl Driver {
             return;
         }
         let catalogue = self.catalogue.get();
-        let observation = observe::observe(&catalogue, &self.meta, &self.peers, &self.short.told()).await;
+        let has_working_disk = self.groups.log_busy_for() < SLOW_SYNC;
+        let full_members = self.short.told();
+        let observation = observe::observe(&catalogue, &self.meta, &self.peers, &full_members, has_working_disk).await;
         self.short.tell(observation.full_members(&catalogue));
         let observation = Arc::new(observation);
         self.observed.send_replace(Some(observation.clone()));
@@ -143,7 +148,7 @@ impl Driver {
         let millis = |duration: Duration| u64::try_from(duration.as_millis()).unwrap_or(u64::MAX);
         let could_lead = |member: &MemberId| {
             let answer = observation.members.get(member);
-            answer.is_some_and(|answer| !answer.stopping && !answer.disk_full)
+            answer.is_some_and(|answer| !answer.stopping && !answer.disk_full && answer.unfit_ms.is_none())
         };
         let absent = self
             .catalogue

@@ -9,8 +9,10 @@ use kotoba_proto::v1::{ObserveReplicasRequest, ObserveReplicasResponse, Observed
 use kotoba_raft::{Group, GroupObservation, ReplicaProgress};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId};
 use kotoba_state::kv::NotedDigest;
-use kotoba_state::meta::driver::{Backlog, DiskUse, Disks, LeaderView, Levels, NotedDigests, Observed};
-use kotoba_state::meta::{Catalogue, MemberState};
+use kotoba_state::meta::driver::{
+    Backlog, DiskUse, Disks, IN_SYNC_WITHIN_MS, LeaderView, Levels, NotedDigests, Observed,
+};
+use kotoba_state::meta::{Catalogue, Health, Member, MemberState};
 
 use crate::peers::clients::PeerClients;
 
@@ -134,7 +136,7 @@ impl Observation {
             lag_bytes: progress.lag_bytes,
             unapplied_bytes: 0,
         };
-        LeaderView {
+        let mut view = LeaderView {
             member: meta.members.get(&meta.replica).copied().unwrap_or_default(),
             replica: meta.replica,
             term: meta.term,
@@ -159,7 +161,17 @@ impl Observation {
                 .iter()
                 .map(|(id, progress)| (*id, backlog(progress)))
                 .collect(),
+        };
+        for (replica, member) in &meta.members {
+            let is_stuck = meta
+                .progress
+                .get(replica)
+                .is_some_and(|progress| progress.stuck_ms > IN_SYNC_WITHIN_MS);
+            if is_stuck || is_unfit(&self.members, *member) {
+                view.count_as_silent(*replica);
+            }
         }
+        view
     }
 }
 
@@ -170,19 +182,31 @@ fn median(clocks: impl Iterator<Item = u64>) -> u64 {
     clocks.get(clocks.len().saturating_sub(1) / 2).copied().unwrap_or(0)
 }
 
+/// Returns whether a member has answered that it could not take over a group.
+fn is_unfit(members: &BTreeMap<MemberId, ObserveReplicasResponse>, member: MemberId) -> bool {
+    members.get(&member).is_some_and(|answer| answer.unfit_ms.is_some())
+}
+
 /// Asks all members at once, and tells them what was learnt the last time.
 pub async fn observe(
     catalogue: &Catalogue,
     meta: &Group,
     peers: &PeerClients,
     full_members: &BTreeSet<MemberId>,
+    has_working_disk: bool,
 ) -> Observation {
     let began = std::time::Instant::now();
     let current = catalogue
         .members
         .values()
         .filter(|member| member.state != MemberState::Removed);
-    let asked = current.map(|member| ask(peers, member.id, full_members));
+    let request_to = |member: &Member| ObserveReplicasRequest {
+        envelope: peers.envelope(member.id),
+        full_member_ids: full_members.iter().map(|member| member.0).collect(),
+        sender_has_working_disk: has_working_disk,
+        receiver_counts_as_silent: member.health != Health::Alive,
+    };
+    let asked = current.map(|member| ask(peers, member.id, request_to(member)));
     let members: BTreeMap<_, _> = join_all(asked).await.into_iter().flatten().collect();
     let partitions = catalogue
         .partitions
@@ -200,12 +224,8 @@ pub async fn observe(
 async fn ask(
     peers: &PeerClients,
     member: MemberId,
-    full_members: &BTreeSet<MemberId>,
+    request: ObserveReplicasRequest,
 ) -> Option<(MemberId, ObserveReplicasResponse)> {
-    let request = ObserveReplicasRequest {
-        envelope: peers.envelope(member),
-        full_member_ids: full_members.iter().map(|member| member.0).collect(),
-    };
     let mut client = peers.client(member).ok()?;
     let answer = tokio::time::timeout(ANSWER_WITHIN, client.observe_replicas(request)).await;
     Some((member, answer.ok()?.ok()?.into_inner()))
@@ -223,11 +243,22 @@ fn leader_view(partition: PartitionId, members: &BTreeMap<MemberId, ObserveRepli
         .iter()
         .map(|(_, replica)| (replica.replica_id, replica.unapplied_bytes))
         .collect();
-    replicas
+    let (member, leader) = replicas
         .iter()
         .filter(|(_, replica)| replica.leader_replica_id == replica.replica_id)
-        .max_by_key(|(_, replica)| replica.term)
-        .map(|(member, replica)| view_of(*member, replica, &unapplied_bytes))
+        .max_by_key(|(_, replica)| replica.term)?;
+    let mut view = view_of(*member, leader, &unapplied_bytes);
+    for progress in leader
+        .progress
+        .iter()
+        .filter(|progress| progress.stuck_ms > IN_SYNC_WITHIN_MS)
+    {
+        view.count_as_silent(ReplicaId(progress.replica_id));
+    }
+    for (_, replica) in replicas.iter().filter(|(member, _)| is_unfit(members, *member)) {
+        view.count_as_silent(ReplicaId(replica.replica_id));
+    }
+    Some(view)
 }
 
 fn view_of(member: MemberId, replica: &ObservedReplica, unapplied_bytes: &BTreeMap<u64, u64>) -> LeaderView {

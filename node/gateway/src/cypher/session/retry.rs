@@ -59,7 +59,8 @@ impl Session {
                 return Ok(());
             };
             let is_unrepeatable = statement.is_unrepeatable.load(Ordering::Relaxed);
-            if failure.code != code::OUTDATED || is_unrepeatable || !backoff.wait().await {
+            let is_isolated = gateway.coordinator.partitions().is_isolated();
+            if failure.code != code::OUTDATED || is_unrepeatable || is_isolated || !backoff.wait().await {
                 return Err(failure);
             }
             match conflict {

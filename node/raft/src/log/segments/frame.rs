@@ -10,12 +10,16 @@
 //!
 //! Then the body: rows, retired replicas, deleted sequences, entries, and padding up to the file's next block, so that writing a
 //! frame never touches what another has made durable. The padding is not zeros: a blank sector means that a crash tore the frame.
+//!
+//! The positions of the other members' logs may stand between the entries and the padding. Releases up to 0.4.0 take them for
+//! padding, so they are written at every format level.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use kotoba_state::ids::{GroupId, ReplicaId};
+use kotoba_state::ids::{GroupId, MemberId, ReplicaId};
 
 use super::super::disk::{FoundEntry, Record, Row};
+use super::super::positions::{KnownPositions, LogPosition};
 use crate::codec;
 use crate::codec::{CodecError, Coded};
 use crate::types::{LogId, ReplicaKey};
@@ -27,6 +31,8 @@ pub const BLOCK: usize = 4_096;
 const MAGIC: u32 = 0x6b6f_7466;
 const HEADER_BYTES: usize = 24;
 const PADDING: u8 = 0xff;
+/// This byte after the entries announces positions.
+const POSITIONS: u8 = 1;
 /// In front of an entry: sequence, group, replica, length, CRC-32.
 const ENTRY_HEADER_BYTES: usize = 32;
 
@@ -42,6 +48,7 @@ pub struct Contents<'a> {
     pub deletes: &'a [u64],
     /// Entries that come from an older segment, and new ones.
     pub inserts: [&'a [Record]; 2],
+    pub positions: &'a KnownPositions,
 }
 
 /// Where an entry is in a frame or in a segment, its own header included.
@@ -83,7 +90,22 @@ impl Draft {
         for record in contents.inserts.into_iter().flatten() {
             draft.push(record);
         }
+        draft.push_positions(contents.positions);
         draft
+    }
+
+    fn push_positions(&mut self, positions: &KnownPositions) {
+        if positions.is_empty() {
+            return;
+        }
+        let out = &mut self.bytes;
+        POSITIONS.encode(out);
+        count(positions.len(), out);
+        for (member, position) in positions {
+            member.encode(out);
+            position.start.encode(out);
+            position.frame.encode(out);
+        }
     }
 
     fn push(&mut self, record: &Record) {
@@ -167,6 +189,7 @@ pub struct Frame {
     pub retired: Vec<ReplicaKey>,
     pub deletes: Vec<u64>,
     pub inserts: Vec<(FoundEntry, Extent)>,
+    pub positions: KnownPositions,
 }
 
 impl Frame {
@@ -197,6 +220,16 @@ impl Frame {
                 bytes: short(ENTRY_HEADER_BYTES + entry.len()),
             };
             frame.inserts.push((found, extent));
+        }
+        if u8::decode(input) == Ok(POSITIONS) {
+            for _ in 0..u32::decode(input)? {
+                let member = MemberId::decode(input)?;
+                let position = LogPosition {
+                    start: u64::decode(input)?,
+                    frame: u64::decode(input)?,
+                };
+                frame.positions.insert(member, position);
+            }
         }
         Ok(frame)
     }

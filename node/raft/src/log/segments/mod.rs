@@ -21,7 +21,7 @@ mod start;
 #[cfg(test)]
 mod tests;
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -34,10 +34,9 @@ use frame::{Contents, Draft, Extent, SECTOR, entry_at};
 use head::Head;
 use places::{Place, Places};
 
-use super::disk::{Batch, Found, FoundEntry, LogDisk, LogError, PinnedLog, Record, Row};
+use super::disk::{Batch, Found, FoundEntry, LogDisk, LogError, PinnedLog, Record};
 use crate::disk_space::DiskSpace;
 use crate::lock::lock;
-use crate::types::ReplicaKey;
 
 /// Length of a segment; one that a single commit needs may be longer.
 const SEGMENT_BYTES: u64 = 8 << 20;
@@ -68,8 +67,8 @@ pub struct SegmentLog {
 struct Appender {
     tail: Tail,
     next_frame: u64,
-    rows: BTreeMap<ReplicaKey, Row>,
-    retired: BTreeSet<ReplicaKey>,
+    /// What the first frame of the next segment repeats.
+    current: Found,
     /// Entries of the oldest segment that are to be taken along.
     moving: VecDeque<u64>,
 }
@@ -133,11 +132,15 @@ impl SegmentLog {
 
     /// Writes a frame, durably, and notes what it says.
     fn add(&self, appender: &mut Appender, batch: &Batch, moved: &[Record]) -> Result<(), LogError> {
+        if !batch.positions.is_empty() {
+            appender.current.positions.clone_from(&batch.positions);
+        }
         let mut draft = Draft::of(&Contents {
             rows: &batch.rows,
             retired: &batch.retired,
             deletes: &batch.deletes,
             inserts: [moved, &batch.inserts],
+            positions: &appender.current.positions,
         });
         let end = appender.tail.offset + draft.len_at(appender.tail.offset) as u64;
         if end > appender.tail.file_bytes {
@@ -169,8 +172,7 @@ impl SegmentLog {
     /// Makes the next segment, with room for this frame.
     fn roll(&self, appender: &mut Appender, frame: &Draft) -> Result<(), LogError> {
         let segment = appender.tail.segment + 1;
-        let (rows, retired) = (&appender.rows, &appender.retired);
-        appender.tail = self.new_segment(segment, appender.next_frame, rows, retired, Some(frame))?;
+        appender.tail = self.new_segment(segment, appender.next_frame, &appender.current, Some(frame))?;
         appender.next_frame += 1;
         Ok(())
     }
@@ -179,15 +181,15 @@ impl SegmentLog {
         &self,
         segment: u64,
         first_frame: u64,
-        rows: &BTreeMap<ReplicaKey, Row>,
-        retired: &BTreeSet<ReplicaKey>,
+        current: &Found,
         next: Option<&Draft>,
     ) -> Result<Tail, LogError> {
         let mut draft = Draft::of(&Contents {
-            rows,
-            retired,
+            rows: &current.rows,
+            retired: &current.retired,
             deletes: &[],
             inserts: [&[], &[]],
+            positions: &current.positions,
         });
         let bytes = draft.len_at(SECTOR as u64);
         let offset = (SECTOR + bytes) as u64;
@@ -271,11 +273,11 @@ impl SegmentLog {
 
 impl Appender {
     fn note(&mut self, batch: &Batch) {
-        self.rows
-            .extend(batch.rows.iter().map(|(key, row)| (*key, row.clone())));
+        let Found { rows, retired, .. } = &mut self.current;
+        rows.extend(batch.rows.iter().map(|(key, row)| (*key, row.clone())));
         for key in &batch.retired {
-            self.rows.remove(key);
-            self.retired.insert(*key);
+            rows.remove(key);
+            retired.insert(*key);
         }
     }
 }
@@ -303,6 +305,18 @@ impl LogDisk for SegmentLog {
             self.add(appender, batch, &moved)?;
         }
         self.remove_useless()
+    }
+
+    fn last_frame(&self) -> u64 {
+        lock(&self.appender)
+            .as_ref()
+            .map_or(0, |appender| appender.next_frame - 1)
+    }
+
+    fn probe(&self) -> Result<(), LogError> {
+        let appender = lock(&self.appender);
+        let tail = &appender.as_ref().ok_or(LogError::Closed)?.tail;
+        tail.file.sync().map_err(|error| self.file_error("synced", error))
     }
 
     fn pin(&self, sequences: &[u64]) -> Result<Box<dyn PinnedLog>, LogError> {

@@ -33,6 +33,9 @@ pub struct Content {
 impl Content {
     fn take(&mut self, frame: Frame, segment: u64) {
         self.found.rows.extend(frame.rows);
+        if !frame.positions.is_empty() {
+            self.found.positions = frame.positions;
+        }
         for key in frame.retired {
             self.found.rows.remove(&key);
             self.found.retired.insert(key);
@@ -68,10 +71,7 @@ impl SegmentLog {
         let mut content = Content::default();
         let (tail, next_frame) = match self.read(&numbers, &mut content)? {
             Some(newest) => self.resume(newest)?,
-            None if may_create => {
-                let Found { rows, retired } = &content.found;
-                (self.new_segment(1, 1, rows, retired, None)?, 2)
-            }
+            None if may_create => (self.new_segment(1, 1, &content.found, None)?, 2),
             None => {
                 let what = "it is missing, though this directory holds replicas";
                 return Err(self.damaged_at(&self.name, what.to_owned()));
@@ -81,8 +81,7 @@ impl SegmentLog {
         *lock(&self.appender) = Some(Appender {
             tail,
             next_frame,
-            rows: content.found.rows.clone(),
-            retired: content.found.retired.clone(),
+            current: content.found.clone(),
             moving: VecDeque::new(),
         });
         *lock(&self.found) = content;

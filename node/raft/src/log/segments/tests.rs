@@ -3,10 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use kotoba_state::ids::{GroupId, PartitionId, ReplicaId};
+use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId};
 use proptest::prelude::*;
 
 use super::super::disk::{Batch, LogDisk, LogError, Record, Row};
+use super::super::positions::LogPosition;
 use super::frame::{Contents, Draft, SECTOR};
 use super::head::Head;
 use super::{CrashingFolder, SegmentLog};
@@ -238,6 +239,7 @@ fn a_frame_that_ends_within_a_block_is_the_last_of_its_segment() {
         retired: &BTreeSet::new(),
         deletes: &[],
         inserts: [&entry, &[]],
+        positions: &BTreeMap::new(),
     });
     // Behind a frame of rows and two of entries.
     let sealed = frame.seal(SECTOR, head.salt, head.first_frame + 3);
@@ -302,4 +304,29 @@ fn commits_without_a_change_give_room_back_until_all_is_tidy() {
     drop(log);
     let found = sequences(&open(&folder).unwrap());
     assert!((0..360).filter(stays).all(|sequence| found.contains(&sequence)));
+}
+
+#[test]
+fn the_positions_of_the_others_outlive_the_segment_in_which_they_were_written() {
+    let folder = CrashingFolder::holding(BTreeMap::new());
+    let log = open(&folder).unwrap();
+    let positions = BTreeMap::from([(MemberId(2), LogPosition { start: 3, frame: 40 })]);
+    let first = Batch {
+        positions: positions.clone(),
+        ..inserting([0])
+    };
+    log.commit(&first).unwrap();
+    for sequence in 1..40 {
+        let replacing = Batch {
+            deletes: vec![sequence - 1],
+            ..inserting([sequence])
+        };
+        log.commit(&replacing).unwrap();
+    }
+    let last_frame = log.last_frame();
+    assert!(last_frame > 40 && log.file_bytes() <= 2 * SEGMENT_BYTES);
+
+    let reopened = open(&folder).unwrap();
+    assert_eq!(reopened.rows().unwrap().positions, positions);
+    assert_eq!(reopened.last_frame(), last_frame);
 }

@@ -39,6 +39,10 @@ impl Gate {
         is_open
     }
 
+    pub fn is_open(&self) -> bool {
+        self.is_open.load(Ordering::Acquire)
+    }
+
     /// Whether another member came while it was closed.
     pub fn was_tried(&self) -> bool {
         self.was_tried.load(Ordering::Relaxed)

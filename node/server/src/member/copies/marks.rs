@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use kotoba_raft::LogPosition;
 use kotoba_state::ids::MemberId;
 use serde::{Deserialize, Serialize};
 
@@ -16,6 +17,8 @@ const FORMAT: u32 = 1;
 const FILE_NAME: &str = "marks.json";
 /// Numbers that are kept of a disk's last marks: a member that has missed more of them judges by their count alone.
 const KEPT_NUMBERS: usize = 64;
+/// A repair raises the count by this much, which puts it above every mark that a lost copy of the disk can have had.
+const COUNTS_OF_A_REPAIR: u64 = 1 << 32;
 
 /// Why the marks cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -53,11 +56,18 @@ pub struct History {
     pub count: u64,
     /// Of the last ones, the newest at the end.
     pub numbers: Vec<u64>,
+    /// The last frame that the log had at each of the last marks, by the mark's count.
+    #[serde(default)]
+    pub frames_at_starts: BTreeMap<u64, u64>,
 }
 
 impl History {
-    fn add(&mut self, number: u64) {
+    fn add(&mut self, number: u64, frame: u64) {
         self.count += 1;
+        self.frames_at_starts.insert(self.count, frame);
+        if self.frames_at_starts.len() > KEPT_NUMBERS {
+            self.frames_at_starts.pop_first();
+        }
         self.numbers.push(number);
         let old = self.numbers.len().saturating_sub(KEPT_NUMBERS);
         self.numbers.drain(..old);
@@ -80,6 +90,12 @@ impl History {
         let number = self.numbers.iter().rev().nth(since);
         number.is_none_or(|number| *number == mark.number)
     }
+
+    /// Returns whether the log of this disk had reached a position before the member's next start.
+    fn has_reached(&self, seen: LogPosition) -> bool {
+        let mut later_starts = self.frames_at_starts.range(seen.start.saturating_add(1)..);
+        seen.start <= self.count && later_starts.next().is_none_or(|(_, frame)| seen.frame <= *frame)
+    }
 }
 
 /// The file's content.
@@ -88,6 +104,12 @@ struct Record {
     format: u32,
     own: History,
     others: BTreeMap<MemberId, Mark>,
+    /// The disk was found to be an older copy, and has not caught up yet.
+    #[serde(default)]
+    is_older: bool,
+    /// The disk has committed entries that the cluster has replaced by others.
+    #[serde(default)]
+    has_other_history: bool,
 }
 
 /// The marks; the file behind them is written before a change is told to anyone.
@@ -107,6 +129,8 @@ impl Marks {
                 format: FORMAT,
                 own: History::default(),
                 others: BTreeMap::new(),
+                is_older: false,
+                has_other_history: false,
             },
             Err(source) => return Err(MarksError::Read { path, source }),
         };
@@ -117,23 +141,59 @@ impl Marks {
         &self.record.own
     }
 
-    /// Gives this disk another mark. Blocks.
-    pub fn mark(&mut self, number: u64) -> io::Result<()> {
+    pub fn is_older(&self) -> bool {
+        self.record.is_older
+    }
+
+    pub fn has_other_history(&self) -> bool {
+        self.record.has_other_history
+    }
+
+    /// Gives this disk another mark, at a start at which its log ends with this frame. Blocks.
+    pub fn mark(&mut self, number: u64, frame: u64) -> io::Result<()> {
+        self.change(|record| record.own.add(number, frame))
+    }
+
+    /// Gives an older copy a history that contradicts nothing which the others have seen. Blocks.
+    pub fn mark_for_repair(&mut self, number: u64) -> io::Result<()> {
+        self.change(|record| {
+            record.own = History {
+                count: record.own.count.saturating_add(COUNTS_OF_A_REPAIR),
+                ..History::default()
+            };
+            record.own.add(number, u64::MAX);
+        })
+    }
+
+    /// Blocks.
+    pub fn set_older(&mut self, is_older: bool) -> io::Result<()> {
+        self.change(|record| record.is_older = is_older)
+    }
+
+    /// Blocks.
+    pub fn note_other_history(&mut self) -> io::Result<()> {
+        self.change(|record| record.has_other_history = true)
+    }
+
+    fn change(&mut self, change: impl FnOnce(&mut Record)) -> io::Result<()> {
         let mut record = self.record.clone();
-        record.own.add(number);
+        change(&mut record);
         self.write(record)
     }
 
-    /// Takes note of another member's newest mark, or says which newer one its disk never had. Blocks.
+    /// Returns whether another member's disk lacks its newest mark that is known here, or the position at which it was last seen.
+    pub fn is_superseded(&self, member: MemberId, told: &History, seen: Option<LogPosition>) -> bool {
+        let known = self.record.others.get(&member);
+        known.is_some_and(|known| !told.has(*known)) || seen.is_some_and(|seen| !told.has_reached(seen))
+    }
+
+    /// Takes note of the newest mark of another member's disk, which must not be superseded. Blocks.
     ///
     /// What a full disk does not take is known until the end of the process.
-    pub fn hear(&mut self, member: MemberId, told: &History) -> Result<(), Mark> {
+    pub fn hear(&mut self, member: MemberId, told: &History) {
         let known = self.record.others.get(&member).copied();
-        if let Some(known) = known.filter(|known| !told.has(*known)) {
-            return Err(known);
-        }
         let Some(newest) = told.newest().filter(|newest| Some(*newest) != known) else {
-            return Ok(());
+            return;
         };
         let mut record = self.record.clone();
         record.others.insert(member, newest);
@@ -141,7 +201,6 @@ impl Marks {
             tracing::warn!(%member, %error, "the mark of another member's disk cannot be written down");
             self.record = record;
         }
-        Ok(())
     }
 
     fn write(&mut self, record: Record) -> io::Result<()> {
@@ -199,6 +258,10 @@ mod tests {
         disk.own().clone()
     }
 
+    fn is_superseded(other: &Marks, told: &History) -> bool {
+        other.is_superseded(MEMBER, told, None)
+    }
+
     #[test]
     fn a_disk_that_goes_on_is_heard_also_where_marks_were_missed() {
         let Disks {
@@ -207,13 +270,14 @@ mod tests {
             directories: _kept,
         } = disks();
         for number in 0..200 {
-            disk.mark(number).unwrap();
+            disk.mark(number, 0).unwrap();
             if number % 70 == 0 {
-                assert_eq!(other.hear(MEMBER, disk.own()), Ok(()));
-                assert_eq!(other.hear(MEMBER, disk.own()), Ok(()), "told again");
+                assert!(!is_superseded(&other, disk.own()));
+                other.hear(MEMBER, disk.own());
+                assert!(!is_superseded(&other, disk.own()), "told again");
             }
         }
-        assert_eq!(other.hear(MEMBER, disk.own()), Ok(()));
+        assert!(!is_superseded(&other, disk.own()));
     }
 
     #[test]
@@ -223,38 +287,52 @@ mod tests {
             mut other,
             directories: _kept,
         } = disks();
-        disk.mark(1).unwrap();
+        disk.mark(1, 0).unwrap();
         let mut older = copy(&disk);
-        disk.mark(2).unwrap();
-        other.hear(MEMBER, disk.own()).unwrap();
+        disk.mark(2, 0).unwrap();
+        other.hear(MEMBER, disk.own());
         for number in 10..20 {
-            older.add(number);
-            assert_eq!(other.hear(MEMBER, &older), Err(Mark { count: 2, number: 2 }));
+            older.add(number, 0);
+            assert!(is_superseded(&other, &older));
         }
-        assert_eq!(other.hear(MEMBER, disk.own()), Ok(()), "the true disk is not harmed");
+        assert!(!is_superseded(&other, disk.own()), "the true disk is not harmed");
     }
 
     #[test]
-    fn of_two_copies_the_second_is_found_out() {
+    fn a_copy_that_lacks_one_frame_is_found_out_until_it_is_marked_for_its_repair() {
         let Disks {
             mut disk,
             mut other,
             directories: _kept,
         } = disks();
-        disk.mark(1).unwrap();
-        let mut second = copy(&disk);
-        disk.mark(2).unwrap();
-        second.add(3);
-        other.hear(MEMBER, disk.own()).unwrap();
-        assert_eq!(other.hear(MEMBER, &second), Err(Mark { count: 2, number: 2 }));
+        disk.mark(1, 10).unwrap();
+        other.hear(MEMBER, disk.own());
+        let seen_at = |start, frame| Some(LogPosition { start, frame });
+        assert!(
+            !other.is_superseded(MEMBER, disk.own(), seen_at(1, 500)),
+            "it still runs"
+        );
+
+        // Its log grows past the lost frame after the first start.
+        for (number, frame) in [(2, 499), (3, 800)] {
+            disk.mark(number, frame).unwrap();
+            assert!(!other.is_superseded(MEMBER, disk.own(), seen_at(1, 499)));
+            assert!(other.is_superseded(MEMBER, disk.own(), seen_at(1, 500)));
+        }
+        assert!(other.is_superseded(MEMBER, disk.own(), seen_at(4, 1)));
+
+        disk.mark_for_repair(4).unwrap();
+        assert!(!other.is_superseded(MEMBER, disk.own(), seen_at(1, 500)));
+        assert!(!other.is_superseded(MEMBER, disk.own(), seen_at(90, 9_000)));
     }
 
     #[test]
     fn marks_survive_a_restart_and_a_later_format_is_refused() {
         let directory = tempfile::tempdir().unwrap();
         let mut marks = Marks::open(directory.path()).unwrap();
-        marks.mark(u64::MAX).unwrap();
-        marks.hear(MEMBER, &copy(&marks)).unwrap();
+        marks.mark(u64::MAX, 7).unwrap();
+        marks.hear(MEMBER, &copy(&marks));
+        marks.set_older(true).unwrap();
         assert_eq!(Marks::open(directory.path()).unwrap().record, marks.record);
         let file = directory.path().join(FILE_NAME);
         std::fs::write(&file, b"{\"format\":9}").unwrap();

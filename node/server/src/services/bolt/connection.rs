@@ -21,13 +21,15 @@ use tokio::time::{Instant, timeout, timeout_at};
 
 use super::consistency::Choice;
 use super::inbox::{Inbox, Message, Received};
+use super::leaving::{self, Leaving};
 use super::notifications::Filter;
-use super::outbox::{Outbox, RECEIVE_TIMEOUT_S, RECEIVE_TIMEOUT_WITH_REGIONS_S};
+use super::outbox::Outbox;
 use super::{Bolt, metadata, route};
 use crate::access::table::{BOLT, Call, STATEMENT};
 use crate::access::{Authorizer, Caller, Login, Refusal};
 use crate::listen::ConnectionHandle;
 use crate::member::Process;
+use crate::member::fitness::Impairment;
 use crate::metrics::Requests;
 use crate::services::authorized::refusal_failure;
 
@@ -56,7 +58,15 @@ enum State {
     /// Its transaction waited too long for it, and the next request is told so.
     Expired,
     Failed,
+    /// It was told to turn to another member, and is closed once it has read that.
+    Dismissed,
     Closed,
+}
+
+impl State {
+    fn has_ended(self) -> bool {
+        matches!(self, State::Dismissed | State::Closed)
+    }
 }
 
 struct Peer {
@@ -81,6 +91,9 @@ struct Peer {
     filter: Filter,
     /// What the driver's address says about its transactions in READ mode.
     consistency: Choice,
+    /// Its last transaction needed no majority.
+    serves_weak_reads: bool,
+    leaving: Leaving,
     needs_neo4j_5: bool,
     /// For the parameters of statements that are open.
     grants: Vec<Grant>,
@@ -115,6 +128,8 @@ pub async fn serve(
     let (version, (reader, writer)) = (version??, tokio::io::split(stream));
     let mut inbox = Inbox::new(reader, client, process.admission.buffers.clone());
     let mut peer = Peer {
+        leaving: Leaving::new(&process),
+        serves_weak_reads: false,
         process,
         authorizer: bolt.authorizer,
         handle,
@@ -134,7 +149,7 @@ pub async fn serve(
         grants: Vec::new(),
         out: Outbox::new(Box::new(writer), Packer::new(version.dialect())),
     };
-    while peer.state != State::Closed {
+    while !peer.state.has_ended() {
         inbox.is_logged_in = !matches!(peer.state, State::Connected | State::Greeted);
         let is_open = peer.session.as_ref().is_some_and(|session| !session.is_idle());
         let deadline = match (inbox.is_logged_in || peer.session.is_some(), is_open) {
@@ -142,17 +157,40 @@ pub async fn serve(
             (true, true) => Instant::now() + PATIENCE,
             (true, false) => Instant::now() + IDLE_WITHIN,
         };
-        match cancel.run_until_cancelled(timeout_at(deadline, inbox.next())).await {
+        let received = timeout_at(deadline, inbox.next());
+        let received = if is_open {
+            tokio::select! {
+                biased;
+                () = peer.leaving.ends_transaction() => None,
+                received = received => Some(received),
+            }
+        } else {
+            tokio::select! {
+                biased;
+                received = received => Some(received),
+                () = peer.leaving.ends_idle_connection(peer.serves_weak_reads) => None,
+            }
+        };
+        match received {
             Some(Ok(received)) => peer.answer(received?, &mut inbox).await,
             Some(Err(_)) if is_open => peer.reset(State::Expired),
+            // The client reads this as the answer to its next request. If that is its COMMIT, a closed connection alone would leave
+            // the outcome unknown.
+            None if is_open => peer.fail(&leaving::stopping(), State::Dismissed),
             Some(Err(_)) | None => peer.state = State::Closed,
         }
-        if inbox.is_empty() || peer.state == State::Closed || peer.out.is_full() {
+        if inbox.is_empty() || peer.state.has_ended() || peer.out.is_full() {
             peer.out.flush().await?;
         }
     }
+    let is_dismissed = peer.state == State::Dismissed;
     peer.reset(State::Closed);
-    timeout(CLOSE_WITHIN, peer.out.stream.shutdown()).await?
+    timeout(CLOSE_WITHIN, peer.out.stream.shutdown()).await??;
+    if is_dismissed {
+        // Closing a socket with unread input resets the connection, and the client could then lose the failure.
+        let _ = timeout(CLOSE_WITHIN, inbox.drain()).await;
+    }
+    Ok(())
 }
 
 async fn handshake(stream: &mut Box<dyn Transport>) -> io::Result<Version> {
@@ -207,19 +245,21 @@ impl Peer {
         }) {
             Ok(_) if self.state == State::Closed => {}
             Ok(metadata) => self.out.put(Answer::Success(&metadata)),
-            Err(Failure { code, message }) => {
-                self.requests.failed_with("Bolt", code.to_owned());
-                self.out.put(Answer::Failure {
-                    code,
-                    message: &message,
-                });
-                let stays_open = is_logged_in && self.state != State::Closed;
-                self.reset(if stays_open { State::Failed } else { State::Closed });
-            }
+            Err(failure) => match self.leaving.instead_of(&failure) {
+                Some(failure) => self.fail(&failure, State::Dismissed),
+                None if is_logged_in && self.state != State::Closed => self.fail(&failure, State::Failed),
+                None => self.fail(&failure, State::Closed),
+            },
         }
         if self.session.as_ref().is_none_or(Session::has_no_result) {
             self.grants.clear();
         }
+    }
+
+    fn fail(&mut self, Failure { code, message }: &Failure, state: State) {
+        self.requests.failed_with("Bolt", (*code).to_owned());
+        self.out.put(Answer::Failure { code, message });
+        self.reset(state);
     }
 
     fn reset(&mut self, state: State) {
@@ -315,22 +355,29 @@ impl Peer {
         if bytes >= COUNTED_FROM {
             let checked = self.process.admission.check_footprint(bytes);
             checked.map_err(|too_large| Failure::new(code::INVALID_REQUEST, too_large))?;
-            self.grants
-                .push(self.process.admission.requests.take(self.client, bytes).await?);
+            let grant = Box::pin(self.process.admission.requests.take(self.client, bytes));
+            self.grants.push(self.out.keep_alive_during(grant).await?);
         }
-        anywhere(is_short, move || Request::decode(&message.bytes))
-            .await
-            .map_err(malformed)
+        let decode = move || Request::decode(&message.bytes);
+        let request = if is_short {
+            decode()
+        } else {
+            self.out.keep_alive_during(anywhere(false, decode)).await
+        };
+        request.map_err(malformed)
     }
 
     /// A member that cannot tell yet lets the client in: its first statement is judged like any other.
     async fn log_in(&mut self, token: &Metadata) -> Result<(), Failure> {
         self.login = metadata::login(token);
-        match self
-            .authorizer
-            .admit(self.handle.clone(), self.login.clone(), BOLT)
-            .await
-        {
+        let admitted = Box::pin(self.authorizer.admit(self.handle.clone(), self.login.clone(), BOLT));
+        // Drivers know the receive timeout once HELLO is answered.
+        let admitted = if self.state == State::Greeted {
+            self.out.keep_alive_during(admitted).await
+        } else {
+            admitted.await
+        };
+        match admitted {
             Ok(_) | Err(Refusal::Starting) => self.state = State::Ready,
             Err(refusal) => return Err(refusal_failure(&self.process, &refusal)),
         }
@@ -338,10 +385,8 @@ impl Peer {
     }
 
     async fn admit(&mut self, call: Call) -> Result<Caller, Failure> {
-        let identified = self
-            .authorizer
-            .identify(self.handle.clone(), self.login.clone(), call)
-            .await;
+        let identified = self.authorizer.identify(self.handle.clone(), self.login.clone(), call);
+        let identified = self.out.keep_alive_during(identified).await;
         let is_in_transaction = self.is_in_transaction();
         let admitted = identified
             .and_then(|caller| match is_in_transaction {
@@ -360,11 +405,7 @@ impl Peer {
             self.consistency = Choice::of_address(context)?;
         }
         let id = self.client.connection_name();
-        let running = self.process.running();
-        let receive_timeout_s = match running.is_some_and(|running| running.catalogue.get().has_regions()) {
-            true => RECEIVE_TIMEOUT_WITH_REGIONS_S,
-            false => RECEIVE_TIMEOUT_S,
-        };
+        let receive_timeout_s = leaving::receive_timeout(&self.process).as_secs().cast_signed();
         let mut hints = metadata::of([("connection.recv_timeout_seconds", receive_timeout_s.into())]);
         // Every member serves every request. Without this hint, a driver asks the address that it was given for the name of the
         // database before each transaction.
@@ -406,8 +447,13 @@ impl Peer {
         options.wants_notifications = self.filter.allows_any();
         options.needs_neo4j_5 = self.needs_neo4j_5;
         if let Some(moment) = metadata::as_of(extra)? {
-            options.reading.as_of = Some(Box::pin(self.session()?.snapshot_as_of(moment)).await?);
+            let (session, out) = self.session_and_outbox()?;
+            options.reading.as_of = Some(out.keep_alive_during(Box::pin(session.snapshot_as_of(moment))).await?);
             options.is_read_only = true;
+        }
+        if !self.is_in_transaction() {
+            self.serves_weak_reads = !options.reading.needs_majority();
+            self.leaving.check_new_transaction(!self.serves_weak_reads)?;
         }
         Ok(options)
     }
@@ -453,7 +499,8 @@ impl Peer {
 
     async fn use_database(&mut self, extra: &Metadata, caller: &Caller) -> Result<(), Failure> {
         let database = caller.chosen_database(metadata::text(extra, "db"));
-        self.session()?.use_database(&database, caller).await?;
+        let (session, out) = self.session_and_outbox()?;
+        out.keep_alive_during(session.use_database(&database, caller)).await?;
         self.database = database;
         Ok(())
     }
@@ -467,13 +514,17 @@ impl Peer {
             .and_then(|running| running.gateway())
             .filter(|_| name != SYSTEM_DATABASE)
         {
-            gateway.open_database(&name).await?;
+            self.out
+                .keep_alive_during(Box::pin(gateway.open_database(&name)))
+                .await?;
         }
         let own = route::Own {
             config: &self.process.config,
             port: self.port,
             id: running.as_ref().map(|running| running.me),
             meta_leader: running.as_ref().and_then(|running| running.meta_client.leader()),
+            steps_aside: self.process.fitness.refusal().is_some() || self.process.clients_cancel.is_cancelled(),
+            is_isolated: self.process.fitness.refusal() == Some(Impairment::Isolated),
         };
         let driver = route::Driver {
             dialled: metadata::text(context, "address"),

@@ -83,6 +83,11 @@ impl<R: AsyncRead + Unpin> Inbox<R> {
         }
     }
 
+    /// Reads and drops all input until the client closes the connection.
+    pub async fn drain(&mut self) {
+        while let Ok(1..) = self.stream.read(&mut self.input).await {}
+    }
+
     async fn read(&mut self) -> io::Result<()> {
         let length = self.stream.read(&mut self.input).await?;
         if length == 0 {

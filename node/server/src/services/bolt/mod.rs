@@ -4,6 +4,7 @@
 mod connection;
 mod consistency;
 mod inbox;
+mod leaving;
 pub(super) mod metadata;
 mod notifications;
 mod outbox;
@@ -28,6 +29,7 @@ use tracing::debug;
 
 pub use self::connection::Accepted;
 use self::connection::LOGIN_WITHIN;
+pub use self::leaving::TRANSACTIONS_END_WITHIN;
 pub use self::websocket::Upgrade;
 use crate::access::Authorizer;
 use crate::listen::{self, Connection};
@@ -46,7 +48,7 @@ pub struct Bolt {
 }
 
 impl Bolt {
-    /// Serves drivers until clients are no longer served; each connection then ends behind the request that it is answering.
+    /// Serves drivers until clients are no longer served; each connection then ends after its open transaction.
     /// `routes` answer HTTP on the Bolt port.
     pub async fn serve(
         self,

@@ -1,19 +1,14 @@
 //! The answers of a connection that have not been sent yet.
 
 use std::io;
+use std::pin::pin;
 use std::time::Duration;
 
-use futures::future::BoxFuture;
 use kotoba_bolt::{Answer, Packer};
 use tokio::io::{AsyncWrite, AsyncWriteExt};
 use tokio::time::{Instant, timeout, timeout_at};
 
-/// Drivers are told to give a connection up if they receive nothing for this long while they wait for an answer.
-pub const RECEIVE_TIMEOUT_S: i64 = 120;
-/// A lost region closes no connection, so its drivers turn to another region only after this time. Some drivers also apply the
-/// limit to sending a message, so a shorter one would fail large parameters on a slow link.
-pub const RECEIVE_TIMEOUT_WITH_REGIONS_S: i64 = 10;
-const KEEP_ALIVE_EVERY: Duration = Duration::from_secs(2);
+const KEEP_ALIVE_EVERY: Duration = Duration::from_secs(1);
 /// Between two messages, an empty chunk means nothing.
 const EMPTY_CHUNK: [u8; 2] = [0, 0];
 const WRITE_WITHIN: Duration = Duration::from_secs(60);
@@ -58,7 +53,8 @@ impl Outbox {
     }
 
     /// Awaits the work, and shows the client meanwhile that the member is alive.
-    pub async fn keep_alive_during<T>(&mut self, mut work: BoxFuture<'_, T>) -> T {
+    pub async fn keep_alive_during<T>(&mut self, work: impl Future<Output = T>) -> T {
+        let mut work = pin!(work);
         loop {
             if let Ok(outcome) = timeout_at(self.silent_since + KEEP_ALIVE_EVERY, &mut work).await {
                 return outcome;

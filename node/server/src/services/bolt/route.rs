@@ -24,6 +24,9 @@ pub struct Own<'a> {
     pub port: u16,
     pub id: Option<MemberId>,
     pub meta_leader: Option<MemberId>,
+    /// The member stops or cannot work, so what it knows of the leaders is out of date.
+    pub steps_aside: bool,
+    pub is_isolated: bool,
 }
 
 /// What the routing context says of the driver that asks.
@@ -57,8 +60,10 @@ pub fn table(driver: &Driver, own: &Own, catalogue: &Catalogue, database: &str) 
             .map(server)
             .into(),
     );
-    let prefers_members =
-        catalogue.has_regions() || catalogue.read_replicas().next().is_some() || catalogue.are_leaders_gathered();
+    let prefers_members = own.steps_aside
+        || catalogue.has_regions()
+        || catalogue.read_replicas().next().is_some()
+        || catalogue.are_leaders_gathered();
     metadata::of([(
         "rt",
         Value::Map(metadata::of([
@@ -92,6 +97,31 @@ fn servers(driver: &Driver, own: &Own, catalogue: &Catalogue) -> Servers {
         };
     };
     let row = |id: Option<MemberId>| catalogue.members.get(&id?);
+    let is_other = |member: &Member| Some(member.id) != own.id;
+    if own.steps_aside
+        && let Some(others) = list(&|member| is_other(member) && !member.is_read_replica)
+    {
+        // The members of its own region may share its fault, so they are asked last.
+        let own_region = row(own.id).map(Member::region);
+        let routers = [false, true]
+            .map(|is_near| list(&|member| is_other(member) && (Some(member.region()) == own_region) == is_near));
+        // If no member has a majority, this may be the only one that is left for Eventual reads.
+        let last_resort = list(&|member| own.is_isolated && !is_other(member)).unwrap_or_default();
+        return Servers {
+            routers: routers
+                .into_iter()
+                .flatten()
+                .flatten()
+                .chain(last_resort.clone())
+                .collect(),
+            readers: if driver.reads_nearby && !last_resort.is_empty() {
+                last_resort
+            } else {
+                [others.clone(), last_resort].concat()
+            },
+            writers: others,
+        };
+    }
     let voting_in = |region: &str| list(&|member| !member.is_read_replica && member.region() == region);
     let home = row(own.meta_leader).filter(|_| catalogue.has_regions());
     let at_home = home.and_then(|leader| voting_in(leader.region())).unwrap_or(voting);
@@ -192,6 +222,8 @@ mod tests {
                 port,
                 id,
                 meta_leader,
+                steps_aside: false,
+                is_isolated: false,
             },
             catalogue,
         )

@@ -63,7 +63,8 @@ pub struct LeaderView {
     pub membership_log_id: String,
     /// Log index that each other replica has on disk.
     pub matched: BTreeMap<ReplicaId, u64>,
-    /// Milliseconds since each other replica was last heard from.
+    /// Milliseconds since each other replica last showed that it follows. The leader has an entry only while its member cannot
+    /// work.
     pub silent_ms: BTreeMap<ReplicaId, u64>,
     /// Members of earlier releases report no backlog, which then counts as zero.
     pub backlogs: BTreeMap<ReplicaId, Backlog>,
@@ -112,11 +113,13 @@ impl LeaderView {
         }
     }
 
-    /// Caught up, and heard from a moment ago.
+    /// Returns whether a replica could take over now: it was heard from a moment ago, and has little to receive or to apply.
     pub fn is_in_sync(&self, replica: ReplicaId) -> bool {
+        let backlog = self.backlog(replica);
         self.is_heard(replica)
             && self.lag(replica).is_some_and(|lag| lag <= CAUGHT_UP_ENTRIES)
-            && self.backlog(replica).lag_bytes <= CAUGHT_UP_BYTES
+            && backlog.lag_bytes <= CAUGHT_UP_BYTES
+            && backlog.unapplied_bytes <= CAUGHT_UP_BYTES
     }
 
     /// Returns whether a learner is close enough to the leader that its vote would delay no write noticeably.
@@ -133,7 +136,13 @@ impl LeaderView {
 
     fn is_heard(&self, replica: ReplicaId) -> bool {
         let silent = self.silent_ms.get(&replica);
-        replica == self.replica || silent.is_some_and(|silent| *silent <= IN_SYNC_WITHIN_MS)
+        silent.map_or(replica == self.replica, |silent| *silent <= IN_SYNC_WITHIN_MS)
+    }
+
+    /// Notes that a replica cannot take over, although it may answer heartbeats.
+    pub fn count_as_silent(&mut self, replica: ReplicaId) {
+        let silent = self.silent_ms.entry(replica).or_default();
+        *silent = (IN_SYNC_WITHIN_MS + 1).max(*silent);
     }
 
     fn voter_out_of_sync(&self, except: Option<ReplicaId>) -> Option<ReplicaId> {

@@ -1,0 +1,113 @@
+//! How a member gets its Bolt clients to turn to another one: when it stops, when it cannot work, and when it falls silent.
+//!
+//! After `DatabaseUnavailable`, a driver drops the address and repeats the transaction. A driver behind a load balancer has only
+//! one address, so its connection is closed too.
+
+use std::time::Duration;
+
+use kotoba_gateway::cypher::{Failure, code};
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep_until};
+use tokio_util::sync::CancellationToken;
+
+use crate::member::Process;
+use crate::member::fitness::Impairment;
+
+/// Transactions that are open when the member stops get this long to end.
+pub const TRANSACTIONS_END_WITHIN: Duration = Duration::from_secs(5);
+
+/// A machine that hangs or is cut off closes no connection, so its drivers turn to another member only after this time. Some
+/// drivers also apply the limit to sending a message, so a shorter one would fail large parameters on a slow link.
+const RECEIVE_TIMEOUT: Duration = Duration::from_secs(6);
+const RECEIVE_TIMEOUT_WITH_REGIONS: Duration = Duration::from_secs(10);
+/// With fewer than three members, no other could take over.
+const RECEIVE_TIMEOUT_WITHOUT_FAILOVER: Duration = Duration::from_secs(120);
+
+/// Returns the time after which a driver should give up a connection on which it waits and receives nothing.
+pub fn receive_timeout(process: &Process) -> Duration {
+    let catalogue = process
+        .running()
+        .map(|running| running.catalogue.get())
+        .unwrap_or_default();
+    let automatic = if catalogue.has_regions() {
+        RECEIVE_TIMEOUT_WITH_REGIONS
+    } else if catalogue.members.values().filter(|member| member.meta_voter).count() >= 3 {
+        RECEIVE_TIMEOUT
+    } else {
+        RECEIVE_TIMEOUT_WITHOUT_FAILOVER
+    };
+    process.config.receive_timeout.unwrap_or(automatic)
+}
+
+/// The reasons for which one connection has to end.
+pub struct Leaving {
+    stop: CancellationToken,
+    /// The end of the time for an open transaction, once the connection has seen that the member stops.
+    stop_deadline: Option<Instant>,
+    refusal: watch::Receiver<Option<Impairment>>,
+}
+
+impl Leaving {
+    pub fn new(process: &Process) -> Self {
+        Leaving {
+            stop: process.clients_cancel.clone(),
+            stop_deadline: None,
+            refusal: process.fitness.watch_refusal(),
+        }
+    }
+
+    /// Completes when a connection without a transaction should be closed. One that serves weak reads outlasts an impairment.
+    pub async fn ends_idle_connection(&mut self, serves_weak_reads: bool) {
+        let impairment_begins = async {
+            while self.refusal.changed().await.is_ok() {
+                if self.refusal.borrow_and_update().is_some() {
+                    return;
+                }
+            }
+        };
+        tokio::select! {
+            () = self.stop.cancelled() => {}
+            () = impairment_begins, if !serves_weak_reads => {}
+        }
+    }
+
+    /// Completes when the member stops, and the open transaction has had its time.
+    pub async fn ends_transaction(&mut self) {
+        self.stop.cancelled().await;
+        let deadline = self
+            .stop_deadline
+            .get_or_insert_with(|| Instant::now() + TRANSACTIONS_END_WITHIN);
+        sleep_until(*deadline).await;
+    }
+
+    /// Refuses a new transaction. An isolated member lets it begin, because some statements need no majority.
+    pub fn check_new_transaction(&self, needs_majority: bool) -> Result<(), Failure> {
+        if self.stop.is_cancelled() {
+            return Err(stopping());
+        }
+        match &*self.refusal.borrow() {
+            Some(impairment) if needs_majority && *impairment != Impairment::Isolated => Err(impaired(impairment)),
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    /// Returns the failure that sends the client away, if this member is the likely cause of the given one.
+    pub fn instead_of(&self, failure: &Failure) -> Option<Failure> {
+        if ![code::OUTDATED, code::UNAVAILABLE].contains(&failure.code) {
+            return None;
+        }
+        let impaired = self.refusal.borrow().as_ref().map(impaired);
+        impaired.or_else(|| self.stop.is_cancelled().then(stopping))
+    }
+}
+
+pub fn stopping() -> Failure {
+    Failure::new(
+        code::UNAVAILABLE,
+        "this member is shutting down, and the transaction was not applied: run it again at another member",
+    )
+}
+
+fn impaired(impairment: &Impairment) -> Failure {
+    Failure::new(code::UNAVAILABLE, format!("this member cannot work: {impairment}"))
+}

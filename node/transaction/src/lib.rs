@@ -35,3 +35,7 @@ pub use message::{Failure, Newest, Reply, Request, Response};
 pub use participant::{
     Horizon, IndexAnswer, Invalidation, LeaderSettings, PartitionLeader, ReadIndex, SplitOutcome, Splitter,
 };
+
+/// The log target of events that name a path which only some workloads take. The simulation counts them by their messages, and
+/// fails if its clients no longer reach one.
+pub const PATHS: &str = "kotoba_paths";

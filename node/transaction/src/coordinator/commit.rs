@@ -19,6 +19,7 @@ use tokio::time::{Instant, sleep};
 
 use super::resolve::{Unresolved, committed_on};
 use super::{CommitError, Durability, Transaction, Writes};
+use crate::PATHS;
 use crate::boundary::{CallError, GroupError};
 use crate::coordinator::outcomes::Phases;
 use crate::message::{
@@ -161,6 +162,7 @@ impl<'a> Transaction<'a> {
         };
         let head = self.head(start, primary);
         if is_large {
+            tracing::trace!(target: PATHS, "commits in pieces");
             return (Phases::Two, Box::pin(self.commit_in_pieces(head, parts)).await);
         }
         match written.as_slice() {

@@ -17,6 +17,7 @@ use prometheus_client::metrics::counter::Counter;
 use prometheus_client::registry::Registry;
 use tokio::time::Instant;
 
+use crate::PATHS;
 use crate::boundary::Partitions;
 use crate::latch::LatchedKeys;
 use crate::participant::{Horizon, IndexAnswer, Invalidation};
@@ -205,6 +206,9 @@ impl RemoteCaches {
     pub(super) fn count_hits(&self, cache: &RemoteCache, hits: usize) {
         self.hits.inc_by(hits as u64);
         lock(&cache.progress).hits += hits;
+        if hits > 0 {
+            tracing::trace!(target: PATHS, "reads from the cache of a remote partition");
+        }
     }
 }
 

@@ -19,6 +19,7 @@ use tokio::sync::{oneshot, watch};
 use tokio::time::timeout;
 
 use super::{PartitionLeader, wrong_answer};
+use crate::PATHS;
 use crate::message::Failure;
 
 /// With fewer commands in flight, waiting would add more latency than a shared entry saves work.
@@ -101,6 +102,7 @@ impl PartitionLeader {
         };
         if batch.len() > 1 {
             self.settings.shared_commits.inc_by(commits as u64);
+            tracing::trace!(target: PATHS, "batches of several commands");
         }
         for (one, answer) in batch.into_iter().zip(answers) {
             // The sender of a Prepare or of a resolution may have gone.

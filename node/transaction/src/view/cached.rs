@@ -13,6 +13,7 @@ use kotoba_state::kv::{Known, ReadAt, ScanLimits, ScanPage, read_at, scan_at};
 use kotoba_state::store::{Admit, Extract, Read as View, Scope};
 
 use super::fetch::{Kind, Want};
+use crate::PATHS;
 
 const NEWEST: Timestamp = Timestamp(u64::MAX);
 /// One reader evicts other entries for so many of its own. After that it takes only free room, so a scan cannot empty the cache.
@@ -289,6 +290,7 @@ impl CacheReader {
         }
         *halves_left = halves_left.saturating_sub(page.pairs.len());
         let halves = Halves::pack(&subject[..subject.len() - 1], &page.pairs, false)?;
+        tracing::trace!(target: PATHS, "chunks of long lists loaded");
         self.keep(view, Scope::Chunk, subject, halves.0.clone(), page.since);
         Some(Loaded::Whole(halves, page.since))
     }

@@ -26,6 +26,7 @@ use kotoba_graph::change::Moment;
 use kotoba_graph::id::Slot;
 use kotoba_graph::value::Value;
 use kotoba_state::ids::Timestamp;
+use kotoba_transaction::PATHS;
 use kotoba_transaction::lock::LockSet;
 use kotoba_transaction::{Fetched, ReadError};
 use tokio::task::JoinHandle;
@@ -382,8 +383,11 @@ impl Attempt {
     async fn steps(&mut self) -> Result<Option<Progress>, Failure> {
         let mut outcome = self.steps_until_pause().await;
         if self.is_optimistic() && !matches!(outcome, Ok(Some(_))) {
+            tracing::trace!(target: PATHS, "optimistic reads that started over");
             self.start_over();
             outcome = Box::pin(self.steps_until_pause()).await;
+        } else if self.is_optimistic() {
+            tracing::trace!(target: PATHS, "optimistic reads");
         }
         if outcome.is_err()
             && let Some(running) = &self.running

@@ -2,15 +2,17 @@
 
 use std::fs::{self, File};
 use std::io::Write;
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
 use futures::future::join_all;
+use kotoba_harness::bolt::{Bolt, map};
 use kotoba_harness::graph::{create_node, find_nodes, get_nodes, nodes};
 use kotoba_harness::member::{Member, Ports, found};
 use kotoba_harness::wait::{becomes, ensure, run, until};
-use kotoba_proto::{ClusterError, KotobaCluster, RequestNumber};
+use kotoba_proto::{ClusterError, Credentials, KotobaCluster, RequestNumber};
 use rand::distr::{Alphanumeric, SampleString};
 use tempfile::TempDir;
 
@@ -26,6 +28,9 @@ const MOST_FILLINGS: usize = 20;
 const SOME_WRITES: usize = 150;
 /// What was applied is written after five seconds.
 const CHECKPOINTS_WITHIN: Duration = Duration::from_secs(10);
+/// A purge begins 30 s after the drop. The history would keep the versions for ten minutes.
+const PURGED_WITHIN: Duration = Duration::from_secs(90);
+const WRITES_AFTER_A_DROP: usize = 40;
 
 /// A mounted file system, unmounted when it is dropped.
 pub struct SmallDisk {
@@ -276,5 +281,66 @@ fn a_partition_that_was_split_gives_its_disk_space_back() {
             },
         )
         .await;
+    });
+}
+
+/// Fills the disk through the database `shop`, after `neo4j` has got some large nodes, and drops `shop`.
+async fn writes_resume_after_a_drop(disk: &SmallDisk, kept_nodes: usize) -> Member {
+    let ports = Ports::free();
+    let bolt_address = SocketAddr::new(ports.client.ip(), 7687);
+    let member = Member::start(ports, &disk.data_dir(), &format!("bolt = \"{bolt_address}\""));
+    found(std::slice::from_ref(&member), &[]).await;
+    let administer = |command| Bolt::connect(bolt_address).query_with(command, map([("db", "system".into())]));
+    until("a new database", || async { administer("CREATE DATABASE shop") }).await;
+
+    let client = member.client();
+    let large = || create_node("Large", [("value", incompressible_text().as_str().into())]);
+    let mut kept = Vec::new();
+    for _ in 0..kept_nodes {
+        let outcome = until("a write", || client.execute_operation(large())).await;
+        kept.push(outcome.id);
+    }
+    let credentials = Credentials::default().with_database("shop").unwrap();
+    let shop = KotobaCluster::connect_as(&ports.client.to_string(), client.options().clone(), credentials).unwrap();
+    // Data in memory count twice, so there can be room again after a checkpoint.
+    let has_room = || member.ask(&["health"]).starts_with("healthy");
+    write_until_full(&shop).await;
+    while becomes(has_room, CHECKPOINTS_WITHIN).await {
+        write_until_full(&shop).await;
+    }
+
+    administer("DROP DATABASE shop").unwrap();
+    let is_purged = || member.log().contains("the data of a dropped database are deleted");
+    assert!(becomes(is_purged, PURGED_WITHIN).await, "{}", member.log());
+    for _ in 0..WRITES_AFTER_A_DROP {
+        let outcome = until("a write", || client.execute_operation(large())).await;
+        kept.push(outcome.id);
+    }
+    all_there(&client, &kept).await;
+    member
+}
+
+#[test]
+#[ignore = "takes a minute"]
+fn dropping_the_database_that_has_filled_the_disk_gives_the_space_back() {
+    let Some(disk) = SmallDisk::mount(SIZE) else { return };
+    run(async {
+        let member = writes_resume_after_a_drop(&disk, 3).await;
+        until("twice the reserve of free space", || async {
+            let free_bytes = member.metric("kotoba_disk_free_bytes").await;
+            let reserve_bytes = member.metric("kotoba_disk_reserve_bytes").await;
+            ensure(free_bytes > 2.0 * reserve_bytes, || format!("{free_bytes}"))
+        })
+        .await;
+    });
+}
+
+/// The remaining data are too large for a rewrite of the file, so the new writes have to use the space inside it.
+#[test]
+#[ignore = "takes a minute"]
+fn writes_resume_after_a_drop_even_if_another_database_is_larger_than_the_reserve() {
+    let Some(disk) = SmallDisk::mount(LARGER) else { return };
+    run(async {
+        writes_resume_after_a_drop(&disk, 250).await;
     });
 }

@@ -364,6 +364,11 @@ impl Groups {
         self.list().iter().map(Group::file_bytes).sum()
     }
 
+    /// Returns the free space inside the state files of all replicas.
+    pub fn reusable_bytes(&self) -> u64 {
+        self.list().iter().map(|group| group.local().state.reusable_bytes()).sum()
+    }
+
     /// What the log and the running replicas take on disk now. Blocks.
     pub fn disk_usage(&self) -> DiskUsage {
         let state = |group: &Group| (group.id(), self.inner.replica_directory(group.local().key));

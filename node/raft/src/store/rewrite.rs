@@ -121,6 +121,12 @@ impl ReplicaState {
         self.of_file(StateFile::content_bytes).unwrap_or(0) * 5 / 4
     }
 
+    /// Returns the free space inside the file that later writes can use. It is what a rewrite would give back at least.
+    pub fn reusable_bytes(&self) -> u64 {
+        let content = self.of_file(StateFile::content_bytes);
+        content.map_or(0, |content| self.file_bytes().saturating_sub(content + content / 4))
+    }
+
     /// Rewrites the file; false where it was given up, and nothing has changed. Blocks for as long as a copy takes.
     ///
     /// A copy that fails is no failure of the replica; one that can be put into use halfway only is.

@@ -13,7 +13,7 @@
 //! Reads, heartbeats, elections, the meta group (timestamps!), and the ends of transactions that had begun are never
 //! refused: they are small. Deletions are refused as other writes are: they write first, what they free is collected after the
 //! retention, and it is space inside the files, not on the disk. A database can be dropped unless the level is `Exhausted`: its keys
-//! are then purged, which writes nothing in their place.
+//! are then purged, which writes nothing in their place. Free space inside the state files counts for up to half of the reserve.
 //!
 //! A part of the reserve is the *ballast*, a file whose blocks are allocated. Another process may fill the disk at any moment;
 //! the ballast is given up only when a write would not fit, by when that process has likely failed. It is allocated again when
@@ -77,6 +77,8 @@ struct State {
     ballast_bytes: u64,
     /// What is in memory only and will take space on the disk.
     unwritten_bytes: u64,
+    /// The free space inside the state files.
+    reusable_bytes: u64,
     reading: Reading,
     /// The volume's last word was an error, which is logged once.
     is_mute: bool,
@@ -99,6 +101,7 @@ impl Space {
             state: Mutex::new(State {
                 ballast_bytes,
                 unwritten_bytes: 0,
+                reusable_bytes: 0,
                 reading: Reading {
                     available_bytes: capacity.free_bytes + ballast_bytes,
                     total_bytes: capacity.total_bytes,
@@ -111,7 +114,7 @@ impl Space {
             }),
             ending: AtomicBool::new(false),
         };
-        space.look(0);
+        space.look(0, 0);
         Ok(space)
     }
 
@@ -121,11 +124,12 @@ impl Space {
     }
 
     /// Looks again; allocates the ballast where it is missing and fits. What is in memory only has its space on the disk kept
-    /// for it. Blocks.
-    pub fn look(&self, unwritten_bytes: u64) -> Reading {
+    /// for it. The reusable bytes are the free space inside the state files. Blocks.
+    pub fn look(&self, unwritten_bytes: u64, reusable_bytes: u64) -> Reading {
         let mut state = self.state();
         if let Some(capacity) = self.ask(&mut state) {
             state.unwritten_bytes = unwritten_bytes.saturating_mul(WRITTEN_PER_BYTE);
+            state.reusable_bytes = reusable_bytes;
             self.note(&mut state, capacity);
             if state.ballast_bytes < self.rule.ballast_bytes && self.rule.may_hold(capacity.free_bytes) {
                 self.hold(&mut state);
@@ -155,7 +159,7 @@ impl Space {
     fn note(&self, state: &mut State, capacity: Capacity) {
         let available_bytes = (capacity.free_bytes + state.ballast_bytes).saturating_sub(state.unwritten_bytes);
         let before = state.reading.level;
-        let level = self.rule.level(before, available_bytes);
+        let level = self.rule.level(before, available_bytes, state.reusable_bytes);
         state.reading = Reading {
             available_bytes,
             total_bytes: capacity.total_bytes,
@@ -332,7 +336,7 @@ mod tests {
         assert_eq!(volume.held.load(Ordering::Relaxed), 50 * MIB);
         // Another process takes every byte that is left.
         volume.taken.store(974 * MIB, Ordering::Relaxed);
-        assert_eq!(space.look(0).level, Level::Low);
+        assert_eq!(space.look(0, 0).level, Level::Low);
         assert_eq!(volume.held.load(Ordering::Relaxed), 50 * MIB, "a look gives nothing up");
         space.before_write(4096);
         assert_eq!(volume.held.load(Ordering::Relaxed), 0);
@@ -346,16 +350,16 @@ mod tests {
         let space = space(&volume);
         volume.taken.store(1024 * MIB, Ordering::Relaxed);
         space.before_write(1);
-        assert_eq!(space.look(0).level, Level::Exhausted);
+        assert_eq!(space.look(0, 0).level, Level::Exhausted);
         assert!(!space.takes_entries());
         volume.taken.store(920 * MIB, Ordering::Relaxed);
         assert_eq!(
-            space.look(0).level,
+            space.look(0, 0).level,
             Level::Low,
             "a little more than the reserve is not enough"
         );
         volume.taken.store(800 * MIB, Ordering::Relaxed);
-        assert_eq!(space.look(0).level, Level::Enough);
+        assert_eq!(space.look(0, 0).level, Level::Enough);
         assert_eq!(volume.held.load(Ordering::Relaxed), 50 * MIB);
     }
 
@@ -365,7 +369,7 @@ mod tests {
         let space = Space::open(Path::new("nowhere"), volume.clone(), 0).unwrap();
         volume.taken.store(1024 * MIB, Ordering::Relaxed);
         space.before_write(1);
-        assert_eq!(space.look(0).level, Level::Enough);
+        assert_eq!(space.look(0, 0).level, Level::Enough);
         assert_eq!(volume.held.load(Ordering::Relaxed), 0);
     }
 }

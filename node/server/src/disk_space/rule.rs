@@ -39,7 +39,11 @@ impl Rule {
     }
 
     /// The level after one look. Each way up needs more than the way down, so that a member at the edge does not flap.
-    pub fn level(self, before: Level, available_bytes: u64) -> Level {
+    ///
+    /// New data fill the reusable space inside the state files first, so it counts as room. The log cannot use it, and another
+    /// replica cannot either. It therefore makes up at most half of the room.
+    pub fn level(self, before: Level, available_bytes: u64, reusable_bytes: u64) -> Level {
+        let room_bytes = available_bytes.saturating_add(reusable_bytes.min(available_bytes));
         let exhausted_below = self.ballast_bytes / 2;
         let low_below = self.reserve_bytes;
         let with_gap = |bytes: u64, is_up: bool| if is_up { bytes + bytes / 4 } else { bytes };
@@ -50,7 +54,7 @@ impl Rule {
         };
         if available_bytes < exhausted_below {
             Level::Exhausted
-        } else if available_bytes < low_below {
+        } else if room_bytes < low_below {
             Level::Low
         } else {
             Level::Enough
@@ -94,7 +98,7 @@ mod tests {
         let mut level = Level::Enough;
         let mut seen = Vec::new();
         for available in looks {
-            level = rule.level(level, available * MIB);
+            level = rule.level(level, available * MIB, 0);
             seen.push(level);
         }
         seen
@@ -116,6 +120,16 @@ mod tests {
             levels(&[25, 24, 30, 32, 24, 200]),
             [Low, Exhausted, Exhausted, Low, Exhausted, Enough]
         );
+    }
+
+    #[test]
+    fn space_inside_the_files_ends_a_shortage_but_makes_up_at_most_half_of_the_room() {
+        use Level::{Enough, Exhausted, Low};
+        let rule = Rule::new(100 * MIB);
+        let level = |before, available: u64, reusable: u64| rule.level(before, available * MIB, reusable * MIB);
+        assert_eq!([level(Low, 90, 34), level(Low, 90, 35)], [Low, Enough]);
+        assert_eq!([level(Enough, 50, 900), level(Enough, 49, 900)], [Enough, Low]);
+        assert_eq!(level(Low, 24, 900), Exhausted);
     }
 
     #[test]

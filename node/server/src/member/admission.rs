@@ -170,7 +170,7 @@ fn told(full: &BTreeSet<MemberId>, me: MemberId, mine: Reading) -> String {
 pub async fn watch(running: Arc<MemberRuntime>, space: Arc<Space>, interval: Duration, cancel: CancellationToken) {
     while cancel.run_until_cancelled(tokio::time::sleep(interval)).await.is_some() {
         let (looking, groups) = (space.clone(), running.groups.clone());
-        let look = move || looking.look(groups.unwritten_bytes());
+        let look = move || looking.look(groups.unwritten_bytes(), groups.reusable_bytes());
         let Ok(reading) = tokio::task::spawn_blocking(look).await else {
             return;
         };

@@ -76,7 +76,12 @@ part_conformance() {
 # These are the ignored tests that no other part runs.
 part_faults() {
   ignored_tests --test-threads=2 --skip conformance:: --skip cypher::oracle:: --skip real_neo4j --skip large_move:: \
-    --skip scale_out:: --skip the_data_of_a_release_is_made --skip large_transactions_ --skip seeds::
+    --skip scale_out:: --skip the_data_of_a_release_is_made --skip large_transactions_ --skip seeds:: --skip outages::
+}
+
+# These tests are timed, but spend most of their time waiting.
+part_outages() {
+  ignored_tests --show-output --test-threads=3 outages::
 }
 
 part_bombs() {

@@ -13,7 +13,7 @@ ordinary_stages=(
   "kubernetes | simulation model raft fuzz"
   "histories regions"
   "programs migration | oracle conformance faults"
-  "bombs large-transactions growth backups neighbours"
+  "outages bombs large-transactions growth backups neighbours"
 )
 release_stages=(
   "readme oldest-kubernetes oldest-upgrades programs-neo4j-5 large-moves large-graph endurance planted-faults"

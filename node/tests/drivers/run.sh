@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
 # run.sh DRIVER ADDRESS...: installs one of Neo4j's drivers into the cache, and runs its program against these members.
-# PROGRAM names another one for Python. Ends with 77 where the language or the driver cannot be had.
+# PROGRAM names another one for Python, JavaScript or Java, and LIMIT_S gives it more than 100 s.
+# Ends with 77 where the language or the driver cannot be had.
 # run.sh oracle ARGUMENT...: runs the comparison with Neo4j that ../oracle/README.md describes.
 # run.sh script FILE ARGUMENT...: runs any Python program with the driver.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 driver=$1
 version=${driver#*@}
+limit_s=${LIMIT_S:-100}
 shift
 cache=${KOTOBA_CACHE:-$HOME/.cache/kotoba}/drivers/${driver//[^a-z0-9]/}
 mkdir -p "$cache"
@@ -18,7 +20,7 @@ install() { [[ -e installed ]] || { "$@" >&2 && touch installed; } || exit 77; }
 case $driver in
   python*)
     install env PIP_ROOT_USER_ACTION=ignore python3 -m pip install --quiet --disable-pip-version-check --upgrade --target . "neo4j${driver#python}"
-    PYTHONPATH=$cache exec timeout 100 python3 -u "$here/${PROGRAM:-check.py}" "$@"
+    PYTHONPATH=$cache exec timeout "$limit_s" python3 -u "$here/${PROGRAM:-check.py}" "$@"
     ;;
   tools)
     install env PIP_ROOT_USER_ACTION=ignore python3 -m pip install --quiet --disable-pip-version-check --upgrade --target . \
@@ -38,7 +40,7 @@ case $driver in
     ;;
   javascript@*)
     install npm install --silent --no-audit --no-fund --prefix . "neo4j-driver@$version"
-    NODE_PATH=$cache/node_modules exec timeout 100 node "$here/check.js" "$@"
+    NODE_PATH=$cache/node_modules exec timeout "$limit_s" node "$here/${PROGRAM:-check.js}" "$@"
     ;;
   go@*)
     module=github.com/neo4j/neo4j-go-driver/${version%%.*}
@@ -51,7 +53,7 @@ case $driver in
   java@*)
     cp "$here/pom.xml" .
     install mvn --quiet --batch-mode dependency:copy-dependencies -DoutputDirectory=lib "-Ddriver.version=$version"
-    DRIVER_VERSION=$version exec timeout 100 java -XX:TieredStopAtLevel=1 -cp 'lib/*' "$here/Check.java" "$@"
+    DRIVER_VERSION=$version exec timeout "$limit_s" java -XX:TieredStopAtLevel=1 -cp 'lib/*' "$here/${PROGRAM:-Check.java}" "$@"
     ;;
   *) echo "usage: run.sh python==VERSION|javascript@VERSION|go@VERSION|java@VERSION|tools ADDRESS..., or run.sh oracle --help" >&2 && exit 2 ;;
 esac

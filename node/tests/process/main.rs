@@ -15,6 +15,7 @@ mod greedy;
 mod hanging;
 mod large_move;
 mod lost_member;
+mod outages;
 mod scale_out;
 mod second_restore;
 mod small_disk;

@@ -5,6 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use crate::disk::Disk;
+use crate::scheduler::Event;
 use crate::world::{self, World};
 
 pub type MachineId = usize;
@@ -27,6 +28,7 @@ pub struct Effects {
     pub delayed_packets: u64,
     pub reset_connections: u64,
     pub slow_syncs: u64,
+    pub hung_syncs: u64,
     pub failed_syncs: u64,
     pub lost_sectors: u64,
     pub lost_directory_changes: u64,
@@ -183,6 +185,11 @@ impl Machine {
         self.state(|state| state.disk.sync_time = Some(sync_time));
     }
 
+    /// No sync returns until [`Machine::repair_disk`]. Reads and writes still reach the page cache.
+    pub fn hang_disk(self) {
+        self.state(|state| state.disk.hangs = true);
+    }
+
     /// The next sync fails with `EIO`, and its file loses a random part of the unsynced writes.
     pub fn fail_next_sync(self) {
         self.state(|state| state.disk.fails_next_sync = true);
@@ -193,8 +200,10 @@ impl Machine {
         self.state(|state| {
             state.disk.sync_time = None;
             state.disk.fails_next_sync = false;
+            state.disk.hangs = false;
             state.planned_power_loss = None;
         });
+        world::with(|world| world.scheduler.wake(Event::DiskRepair(self.0), usize::MAX));
     }
 
     pub fn capture_output(self) {

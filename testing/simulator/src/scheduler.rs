@@ -23,6 +23,7 @@ pub enum Event {
     Socket(SocketId),
     Poller(PollerId),
     End(ThreadId),
+    DiskRepair(MachineId),
     Never,
 }
 

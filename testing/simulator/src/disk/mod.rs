@@ -32,6 +32,7 @@ pub struct Disk {
     /// This replaces [`DEFAULT_SYNC_TIME`].
     pub sync_time: Option<Duration>,
     pub fails_next_sync: bool,
+    pub hangs: bool,
 }
 
 impl Disk {

@@ -132,6 +132,10 @@ fn sync(descriptor: c_int) -> c_int {
         let longest = state.disk.sync_time.unwrap_or(DEFAULT_SYNC_TIME);
         world.random.random_range(longest / 4..=longest)
     }));
+    while world::with(|world| world.machines[machine].disk.hangs) {
+        world::with(|world| world.machines[machine].effects.hung_syncs += 1);
+        world::wait(Event::DiskRepair(machine), None);
+    }
     begin_operation();
     let has_failed = world::with(|world| {
         let state = &mut world.machines[machine];

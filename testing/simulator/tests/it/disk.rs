@@ -118,6 +118,32 @@ fn a_second_sync_does_not_save_what_a_failed_one_has_lost() {
 }
 
 #[test]
+fn a_hanging_sync_returns_when_the_disk_is_repaired() {
+    fn program(machine: Machine, root: &Path) -> io::Result<()> {
+        machine.hang_disk();
+        overwrite(&root.join("a"))?.sync_all()?;
+        fs::write(root.join("b"), "2")
+    }
+    let repair_if_it_hangs = |machine: Machine| {
+        assert_eq!(machine.effects().hung_syncs, 1);
+        machine.repair_disk();
+        thread::sleep(Duration::from_secs(1));
+    };
+    assert_outcomes(2, &["[a=11 b=2]"], || after(repair_if_it_hangs, program));
+}
+
+#[test]
+fn nothing_follows_a_sync_that_hangs() {
+    assert_outcomes(2, &["[a=11]"], || {
+        after(Machine::kill, |machine, root| {
+            machine.hang_disk();
+            overwrite(&root.join("a"))?.sync_all()?;
+            panic!("the sync has returned")
+        })
+    });
+}
+
+#[test]
 fn temporary_files_have_the_same_paths_in_every_run_of_a_seed() {
     let name_a_file = |_| tempfile::NamedTempFile::new().unwrap().path().display().to_string();
     if let Some(simulation) = Simulation::of_this_test(name_a_file) {

@@ -5,6 +5,7 @@
 mod clients;
 mod counts;
 mod events;
+mod health;
 mod history;
 mod invariants;
 mod model;
@@ -13,3 +14,4 @@ mod scenario;
 mod scripted;
 mod seeds;
 mod stream;
+mod volume_snapshots;

@@ -7,13 +7,14 @@ use kotoba_harness::bolt::Bolt;
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::comparison::query;
 use kotoba_harness::wait::ensure;
+use kotoba_proto::cluster::ChangeCalls;
 use kotoba_proto::v1::{MemberState, ReplicaRole};
 use kotoba_simulator::{elapsed, trace};
-use kotoba_state::kv::has_intents;
+use kotoba_state::kv::{has_intents, version_floor};
 
 use crate::clients::Clients;
-use crate::clients::cypher::Session;
-use crate::model::Step;
+use crate::clients::session::Session;
+use crate::model::{Graph, LARGE_PARTS, Step};
 
 pub const RECOVERY_TIME: Duration = Duration::from_secs(120);
 const LOOK_AGAIN_AFTER: Duration = Duration::from_millis(500);
@@ -37,14 +38,54 @@ pub async fn wait_for_recovery(cluster: &Cluster, clients: &Arc<Clients>, deadli
         check_no_intents(cluster)?;
         for member in remaining_members(cluster) {
             let mut session = Session::at(clients, cluster.bolt(member));
-            let written = session.write_in_statement(vec![Step::random()]);
-            let read = written.and_then(|()| session.read(Step::reads_of_everything()));
+            let written = session.write_in_statement(vec![Step::Append { list: 0 }]);
+            let read = written.and_then(|_| session.read(Step::reads_of_everything()));
             read.map_err(|failure| format!("member {member} answers {failure:?}"))?;
         }
         Ok(())
     })
     .await;
     trace("== the cluster has recovered");
+}
+
+/// Waits until a cluster with automatic settings has two partitions for each member, if it has more members than copies.
+pub async fn wait_for_growth(cluster: &Cluster, deadline: Duration) {
+    let members = cluster.numbers().len();
+    let expected = if members > 3 {
+        (2 * members).next_power_of_two()
+    } else {
+        1
+    };
+    by(deadline, async || {
+        let status = cluster.client().get_status().await.map_err(|error| error.to_string())?;
+        let partitions = status.partitions.len();
+        ensure(partitions == expected, || {
+            format!("{members} members have {partitions} partitions")
+        })
+    })
+    .await;
+}
+
+/// Shortens the retention, waits until the leaders have collected the whole run, and reads the graph at every member.
+pub async fn wait_for_collection(cluster: &Cluster, clients: &Arc<Clients>) {
+    /// Members keep versions for two minutes.
+    const COLLECTED_WITHIN: Duration = Duration::from_secs(160);
+    let last_commit = clients.history.lock().unwrap().stream.last().unwrap().timestamp;
+    ChangeCalls(cluster.client()).set_changes(1).await.unwrap();
+    by(elapsed() + COLLECTED_WITHIN, async || {
+        let members = remaining_members(cluster).into_iter();
+        let replicas = members.flat_map(|member| cluster.running(member).partitions.all());
+        let floors = replicas.map(|(_, local)| version_floor(&local.group.view().unwrap()).unwrap());
+        let highest = floors.max().unwrap();
+        ensure(highest.0 >= last_commit as u64, || {
+            format!("the highest floor is {highest:?}")
+        })
+    })
+    .await;
+    for member in remaining_members(cluster) {
+        let mut session = Session::at(clients, cluster.bolt(member));
+        session.read(Step::reads_of_everything()).unwrap();
+    }
 }
 
 async fn check_placement(cluster: &Cluster) -> Result<(), String> {
@@ -98,7 +139,7 @@ fn check_no_intents(cluster: &Cluster) -> Result<(), String> {
 }
 
 /// Compares the replicas with each other, and the indexes, counts and halves of relationships with the records.
-pub async fn check_stored_data(cluster: &Cluster, committed_writes: usize) {
+pub async fn check_stored_data(cluster: &Cluster, graph: &Graph, committed_writes: usize) {
     let mut bolt = Bolt::connect(cluster.bolt(remaining_members(cluster)[0]));
     let mut answer = |statement: &str| query(&mut bolt, statement);
     assert_eq!(answer("CALL db.awaitIndexes()"), "");
@@ -111,10 +152,10 @@ pub async fn check_stored_data(cluster: &Cluster, committed_writes: usize) {
     ] {
         assert_eq!(answer(statement), committed_writes.to_string(), "{statement}");
     }
-    let relationships: u64 = answer("MATCH ()-[r]->() RETURN count(*)").parse().unwrap();
+    let relationships: u64 = answer("MATCH ()-[r:TO]->() RETURN count(*)").parse().unwrap();
     for statement in [
-        "MATCH (l:List) RETURN sum(size([(l)-->(u) WHERE u.key >= 0 | u]))",
-        "MATCH (u:User) RETURN sum(size([(u)<--(l) WHERE l.key >= 0 | l]))",
+        "MATCH (l:List) RETURN sum(size([(l)-->(u) WHERE u.key >= 0 OR u:Filler | u]))",
+        "MATCH (u:User|Filler) RETURN sum(size([(u)<--(l) WHERE l.key >= 0 | l]))",
     ] {
         assert_eq!(answer(statement), relationships.to_string(), "{statement}");
     }
@@ -122,6 +163,11 @@ pub async fn check_stored_data(cluster: &Cluster, committed_writes: usize) {
         answer("MATCH (n:Large) RETURN count(*) % 8"),
         "0",
         "a large write is not atomic"
+    );
+    assert_eq!(
+        answer("MATCH (:Whole)-[r]->() WHERE size(r.text) > 0 RETURN count(*)"),
+        (LARGE_PARTS * graph.large_writes).to_string(),
+        "a commit in pieces is not atomic"
     );
     cluster.agree().await;
 }

@@ -15,17 +15,17 @@ use kotoba_state::meta::{Command, Evidence};
 use tokio::time::sleep;
 
 use crate::clients::Clients;
-use crate::clients::cypher::Session;
+use crate::clients::session::Session;
 use crate::model::{LISTS, Step};
 use crate::recovery::{RECOVERY_TIME, by, wait_for_recovery};
 use crate::scenario::Scenario;
 
 /// Returns a cluster with the timers of the product.
-async fn found(members: u64, partitions: u32) -> Cluster {
+pub async fn found(members: u64, partitions: u32) -> Cluster {
     let scenario = Scenario {
         members,
         partitions,
-        ..Scenario::of_seed(rand::random())
+        ..Scenario::of_fixed_size(rand::random())
     };
     scenario.found_cluster().await
 }
@@ -63,6 +63,7 @@ fn writes_resume_soon_after_all_members_die_during_a_split() {
             let everywhere = (0..LISTS).map(|list| Step::Append { list }).collect();
             session
                 .write_in_statement(everywhere)
+                .map(drop)
                 .map_err(|failure| failure.message)
         })
         .await;

@@ -5,10 +5,11 @@ use std::process::Command;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-use kotoba_harness::simulation::{number_in_variable, show_trace};
+use kotoba_harness::simulation::{number_in_variable, show_trace, simulate_each};
 use kotoba_simulator::Simulation;
 
 use crate::counts::Counts;
+use crate::events::LastingFault;
 use crate::scenario::Scenario;
 
 const FIXED_SEEDS: Range<u64> = 0..4;
@@ -23,6 +24,17 @@ fn fixed_seeds_pass() {
     if let Some(simulation) = Simulation::of_this_test(|seed| Scenario::of_seed(seed).run()) {
         run_seeds(&simulation, FIXED_SEEDS, |_| false);
     }
+}
+
+#[test]
+fn applications_are_served_during_each_lasting_fault() {
+    simulate_each(&LastingFault::ALL, async |fault| {
+        let scenario = Scenario {
+            lasting_fault: Some(fault),
+            ..Scenario::of_fixed_size(rand::random())
+        };
+        scenario.run_and_check().await;
+    });
 }
 
 #[test]

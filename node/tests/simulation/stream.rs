@@ -7,7 +7,7 @@ use kotoba_conformance::tck::Failure;
 use kotoba_graph::value::Value;
 
 use crate::clients::Clients;
-use crate::clients::cypher::{Session, integer, integers};
+use crate::clients::session::{Session, integer, integers};
 use crate::history::Commit;
 
 const BATCH_ROWS: usize = 47;

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::io::{self, Read, Write};
 use std::net::{SocketAddr, TcpStream};
+use std::time::Duration;
 
 use kotoba_bolt::{Dechunker, MAGIC, Metadata, Packer, Piece, Reply, Version};
 use kotoba_conformance::tck::notation::Written;
@@ -47,14 +48,14 @@ pub fn map<const N: usize>(entries: [(&str, Value); N]) -> Value {
 impl Bolt {
     /// Connects and shakes hands, but does not log in.
     pub fn open(address: SocketAddr) -> Self {
-        Bolt::try_open(address).unwrap()
+        Bolt::try_open(address, PATIENCE).unwrap()
     }
 
-    fn try_open(address: SocketAddr) -> io::Result<Self> {
+    fn try_open(address: SocketAddr, timeout: Duration) -> io::Result<Self> {
         let version = Version(5, 4);
         let mut stream = TcpStream::connect(address)?;
         stream.set_nodelay(true)?;
-        stream.set_read_timeout(Some(PATIENCE))?;
+        stream.set_read_timeout(Some(timeout))?;
         stream.write_all([MAGIC, version.to_bytes(), [0; 4], [0; 4], [0; 4]].as_flattened())?;
         let mut agreed = [0; 4];
         stream.read_exact(&mut agreed)?;
@@ -69,8 +70,21 @@ impl Bolt {
 
     /// Connects and logs in at a member that may be down.
     pub fn try_connect(address: SocketAddr, hello: Value) -> Result<Self, Failure> {
-        let mut bolt = Bolt::try_open(address).map_err(failure_of_connection)?;
+        let mut bolt = Bolt::try_open(address, PATIENCE).map_err(failure_of_connection)?;
         bolt.try_ask(HELLO, &[hello])?;
+        bolt.try_ask(LOGON, &[map([("scheme", "none".into())])])?;
+        Ok(bolt)
+    }
+
+    /// Connects and logs in as Neo4j's drivers do. The timeout applies until the member has sent its hint for later answers.
+    pub fn try_connect_as_driver(address: SocketAddr, hello: Value, timeout: Duration) -> Result<Self, Failure> {
+        let mut bolt = Bolt::try_open(address, timeout).map_err(failure_of_connection)?;
+        let (_, greeting) = bolt.try_ask(HELLO, &[hello])?;
+        let &Value::Integer(seconds) = entry(&greeting["hints"], "connection.recv_timeout_seconds") else {
+            panic!("{greeting:?}");
+        };
+        let hint = Duration::from_secs(seconds.try_into().unwrap());
+        bolt.stream.set_read_timeout(Some(hint)).unwrap();
         bolt.try_ask(LOGON, &[map([("scheme", "none".into())])])?;
         Ok(bolt)
     }
@@ -184,15 +198,20 @@ impl Bolt {
     /// Returns the addresses of one role in the routing table.
     pub fn servers(&mut self, context: Value, role: &str) -> Vec<SocketAddr> {
         let (_, answer) = self.ask(ROUTE, &[context, Value::List(Vec::new()), map([])]).unwrap();
-        let servers = list(entry(&answer["rt"], "servers"));
-        let server = servers.iter().find(|server| text(entry(server, "role")) == role);
-        let addresses = list(entry(server.unwrap(), "addresses"));
-        addresses.iter().map(|address| text(address).parse().unwrap()).collect()
+        servers_in(&answer["rt"], role)
     }
 
     pub fn begin(&mut self) {
         self.ask(BEGIN, &[map([])]).unwrap();
     }
+}
+
+/// Returns the addresses of one role in a routing table.
+pub fn servers_in(table: &Value, role: &str) -> Vec<SocketAddr> {
+    let mut servers = list(entry(table, "servers")).iter();
+    let server = servers.find(|server| text(entry(server, "role")) == role);
+    let addresses = server.map_or(&[][..], |server| list(entry(server, "addresses")));
+    addresses.iter().map(|address| text(address).parse().unwrap()).collect()
 }
 
 pub fn hello_at_level(level: &str) -> Value {

@@ -21,7 +21,7 @@ use tempfile::TempDir;
 use tonic::transport::Channel;
 
 use crate::clock::TestClock;
-use crate::disks::{copy_crash_image, replica_directories};
+use crate::disks::{copy, copy_crash_image, replica_directories};
 use crate::host::{Addresses, Host};
 use crate::links::Links;
 use crate::settings::Pace;
@@ -281,6 +281,26 @@ impl Cluster {
         let place = self.places.get_mut(&number).unwrap();
         std::fs::remove_dir_all(&place.data_dir).unwrap();
         place.machine.inspect(|machine| machine.mount(self.directory.path()));
+    }
+
+    /// Copies the data directory of a simulated member at one instant, as a snapshot of its volume does.
+    pub fn copy_disk(&self, number: u64) {
+        assert!(
+            kotoba_simulator::is_active(),
+            "only a simulation stands still meanwhile"
+        );
+        let _ = std::fs::remove_dir_all(self.copy_of_disk(number));
+        copy(&self.data_dir(number), &self.copy_of_disk(number));
+    }
+
+    /// Replaces the data directory of a member that does not run with its last copy.
+    pub fn restore_disk(&mut self, number: u64) {
+        self.lose_disk(number);
+        std::fs::rename(self.copy_of_disk(number), self.data_dir(number)).unwrap();
+    }
+
+    fn copy_of_disk(&self, number: u64) -> PathBuf {
+        self.directory.path().join(format!("copy-of-member-{number}"))
     }
 
     /// Where the members are, as the meta leader knows.

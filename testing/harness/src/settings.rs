@@ -36,6 +36,8 @@ pub struct Pace {
     /// Raft, requests and the driver have the timers of the product instead of those for tests.
     pub has_default_timers: bool,
     pub checkpoint_age: Duration,
+    /// This replaces the default of the product.
+    pub history_retention: Option<Duration>,
     /// A split takes one step for each permit.
     pub split_steps: Option<Arc<tokio::sync::Semaphore>>,
     pub highest_level: u32,
@@ -61,6 +63,7 @@ impl Default for Pace {
             driver_interval: Duration::from_millis(50),
             has_default_timers: false,
             checkpoint_age: Duration::from_millis(300),
+            history_retention: None,
             split_steps: None,
             highest_level: kotoba_state::meta::LEVEL,
         }
@@ -118,6 +121,7 @@ impl Pace {
             sources: self.sources.clone(),
             split_steps: self.split_steps.clone(),
             highest_level: self.highest_level,
+            history_retention: self.history_retention.unwrap_or(defaults.history_retention),
             raft: self.raft(),
             link_filter: Some(links.clone()),
             ..defaults

@@ -1,5 +1,7 @@
 //! Runs a test in virtual time. The same code and seed always give the same run, however busy the machine is.
 
+use std::collections::BTreeMap;
+use std::fmt::Debug;
 use std::io::{self, Write};
 use std::mem::ManuallyDrop;
 use std::process::{Command, Stdio};
@@ -7,6 +9,7 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use kotoba_simulator::Simulation;
+use kotoba_transaction::PATHS;
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::prelude::*;
 
@@ -17,6 +20,7 @@ const TRACE_LOG_FILTER: &str = "info,openraft=off";
 
 static FULL_SPEED_UNTIL: Mutex<Duration> = Mutex::new(Duration::ZERO);
 static LOGGED_ERRORS: Mutex<Vec<String>> = Mutex::new(Vec::new());
+static TAKEN_PATHS: Mutex<BTreeMap<String, u64>> = Mutex::new(BTreeMap::new());
 
 /// Runs a test in a simulation. It must be the only statement of the test.
 ///
@@ -37,6 +41,35 @@ pub fn simulate(test: impl Future<Output = ()>) {
     if let Err(failure) = outcome {
         panic!("{failure}");
     }
+}
+
+/// Like [`simulate`], but runs each case with a seed of its own, and reports all that fail.
+///
+/// `SEED=n` runs the case at position n modulo their number. `SEEDS=n` runs each case n times.
+#[track_caller]
+pub fn simulate_each<Case: Copy + Debug>(cases: &[Case], test: impl AsyncFnOnce(Case)) {
+    let case_of = |seed: u64| cases[seed as usize % cases.len()];
+    let simulation = Simulation::of_this_test(|seed| {
+        block_on(test(case_of(seed)));
+        String::new()
+    });
+    let Some(simulation) = simulation else {
+        return;
+    };
+    let chosen = number_in_variable("SEED");
+    let count = number_in_variable("SEEDS").unwrap_or(1) * cases.len() as u64;
+    let mut failed = Vec::new();
+    for seed in chosen.map_or(0..count, |seed| seed..seed + 1) {
+        let outcome = match chosen {
+            Some(_) => simulation.run_with(seed, show_trace),
+            None => simulation.run(seed),
+        };
+        if let Err(failure) = outcome {
+            println!("{failure}");
+            failed.push(format!("SEED={seed}: {:?}", case_of(seed)));
+        }
+    }
+    assert!(failed.is_empty(), "these cases have failed:\n{}", failed.join("\n"));
 }
 
 /// Pauses a client that writes all the time, if it is simulated.
@@ -76,7 +109,7 @@ pub fn show_trace(run: &mut Command) {
 pub fn block_on<T>(body: impl Future<Output = T>) -> T {
     // `EnvFilter` creates hash maps, which draw seeds. Its level would therefore change the run.
     let filter = std::env::var("RUST_LOG").unwrap_or_else(|_| DEFAULT_LOG_FILTER.to_owned());
-    let filter: Targets = format!("error,{filter}").parse().unwrap();
+    let filter: Targets = format!("error,{filter},{PATHS}=trace").parse().unwrap();
     let format = tracing_subscriber::fmt::layer().without_time().with_ansi(false);
     let log = format.with_writer(|| TraceWriter);
     tracing_subscriber::registry().with(log).with(filter).init();
@@ -95,11 +128,20 @@ pub fn logged_errors() -> Vec<String> {
     LOGGED_ERRORS.lock().unwrap().clone()
 }
 
+/// Returns how often the members of this simulation have logged each message with the target [`PATHS`].
+pub fn taken_paths() -> BTreeMap<String, u64> {
+    TAKEN_PATHS.lock().unwrap().clone()
+}
+
 struct TraceWriter;
 
 impl Write for TraceWriter {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
         let text = String::from_utf8_lossy(line);
+        if let Some(path) = text.split_once(PATHS).and_then(|(_, rest)| rest.strip_prefix(':')) {
+            *TAKEN_PATHS.lock().unwrap().entry(path.trim().to_owned()).or_default() += 1;
+            return Ok(line.len());
+        }
         kotoba_simulator::trace(text.trim());
         if text.starts_with("ERROR") && text.contains(" kotoba_") {
             LOGGED_ERRORS.lock().unwrap().push(text.into_owned());

@@ -1,95 +1,128 @@
-//! A client that sends Cypher over Bolt, in explicit transactions and in single statements.
+//! A client that sends Cypher over Bolt: in explicit transactions, in single statements, and with `IN TRANSACTIONS`.
 
-use std::net::SocketAddr;
 use std::sync::Arc;
+use std::time::Duration;
 
 use kotoba_conformance::tck::Failure;
 use kotoba_gateway::cypher::code;
 use kotoba_graph::value::Value;
-use kotoba_harness::bolt::{self, BEGIN, Bolt, COMMIT, PULL, ROLLBACK, RUN, hello_at_level, map};
+use kotoba_harness::bolt::{BEGIN, COMMIT, ROLLBACK, RUN, map};
 use kotoba_simulator::elapsed;
 
-use super::{Clients, TIMEOUT};
-use crate::history::Outcome;
-use crate::model::{Step, Values};
+use super::Clients;
+use super::session::{Session, integers, outcome_of, remark};
+use crate::history::{Level, Outcome};
+use crate::model::{LISTS, Step, Values};
 
-const STORE_NUMBER: &str = "CREATE (:Done {number: $n})";
+pub const STORE_NUMBER: &str = "CREATE (:Done {number: $n})";
 const MAX_STEPS: usize = 4;
+const POLLS: usize = 6;
+const BATCHES: usize = 3;
+const LONGEST_HOLD_OF_LOCK: Duration = Duration::from_millis(60);
+/// A read of the past chooses among this many of the newest commits.
+const PAST_COMMITS: usize = 50;
 
 pub fn run_client(clients: &Arc<Clients>) {
     let mut strong = Session::new(clients, "strong");
     let mut eventual = Session::new(clients, "eventual");
+    let mut after_write = Session::new(clients, "read-your-writes");
+    // The past may have been collected.
+    let mut past = Session::new(clients, "strong").tolerating(&[code::INVALID_BOOKMARK]);
+    let mut batches = Session::new(clients, "strong").tolerating(&[code::PARTLY_COMMITTED]);
     let steps = |step: fn() -> Step| Vec::from_iter((0..rand::random_range(1..=MAX_STEPS)).map(|_| step()));
     while !clients.must_stop() {
         std::thread::sleep(clients.pause());
-        match rand::random_range(0..16) {
-            0 => strong.connection = None,
-            1 => drop(eventual.read(steps(Step::random_read))),
-            2..6 => drop(strong.read(steps(Step::random_read))),
-            6..11 => strong.write_in_transaction(steps(Step::random)),
+        match rand::random_range(0..40) {
+            0..2 => strong.disconnect(),
+            2..4 => drop(eventual.read_at(Level::Eventual, steps(Step::random_read), map([]))),
+            4..6 => past.read_the_past(steps(Step::random_read)),
+            6 => strong.poll(Step::random_read()),
+            7..14 => drop(strong.read(steps(Step::random_read))),
+            14..16 => strong.write_and_read_at(&mut after_write),
+            16 => batches.write_in_batches(),
+            17..19 => {
+                let list = rand::random_range(0..LISTS);
+                strong.write_in_transaction(vec![Step::Lock { list }, Step::random()]);
+            }
+            19..29 => strong.write_in_transaction(steps(Step::random)),
             _ => drop(strong.write_in_statement(steps(Step::random))),
         }
     }
 }
 
-/// A connection to a random member, which is replaced after each failure.
-pub struct Session {
-    clients: Arc<Clients>,
-    level: &'static str,
-    only_member: Option<SocketAddr>,
-    connection: Option<Bolt>,
-}
-
 impl Session {
-    pub fn new(clients: &Arc<Clients>, level: &'static str) -> Self {
-        Session {
-            clients: clients.clone(),
-            level,
-            only_member: None,
-            connection: None,
-        }
-    }
-
-    pub fn at(clients: &Arc<Clients>, member: SocketAddr) -> Self {
-        Session {
-            only_member: Some(member),
-            ..Session::new(clients, "strong")
-        }
-    }
-
     pub fn read(&mut self, steps: Vec<Step>) -> Result<(), Failure> {
+        self.read_at(Level::Strong, steps, map([]))
+    }
+
+    /// The session and the options of the transaction must ask for the level.
+    fn read_at(&mut self, level: Level, steps: Vec<Step>, mut options: Value) -> Result<(), Failure> {
         let began = elapsed();
-        let read_mode = map([("mode", "r".into())]);
+        if let Value::Map(options) = &mut options {
+            options.insert("mode".to_owned(), "r".into());
+        }
         let mut results = Vec::new();
         if rand::random() {
-            self.ask(RUN, &[Value::String(statement_of(&steps, "")), map([]), read_mode])?;
+            self.ask(RUN, &[Value::String(statement_of(&steps, "")), map([]), options])?;
             results = results_of(self.pull()?);
         } else {
-            self.ask(BEGIN, &[read_mode])?;
+            self.ask(BEGIN, &[options])?;
             self.run_steps(&steps, 0, &mut results)?;
             self.ask(COMMIT, &[])?;
         }
-        self.clients.note_read(began, steps, results, self.level == "strong");
+        self.clients.note_read(began, steps, results, level);
         Ok(())
     }
 
-    pub fn write_in_statement(&mut self, steps: Vec<Step>) -> Result<(), Failure> {
+    /// A member reads optimistically only if it has run the same text before.
+    fn poll(&mut self, step: Step) {
+        let _ = (0..POLLS).try_for_each(|_| self.read(vec![step]));
+    }
+
+    fn read_the_past(&mut self, steps: Vec<Step>) {
+        if let Some(timestamp) = self.clients.timestamp_in_stream(PAST_COMMITS) {
+            let options = map([("tx_metadata", map([("kotoba.asOf", timestamp.into())]))]);
+            let _ = self.read_at(Level::AsOf(timestamp), steps, options);
+        }
+    }
+
+    fn write_and_read_at(&mut self, reader: &mut Session) {
+        let list = rand::random_range(0..LISTS);
+        if let Ok(number) = self.write_in_statement(vec![Step::Append { list }]) {
+            let options = map([("bookmarks", Value::List(vec![self.summary["bookmark"].clone()]))]);
+            let steps = vec![Step::ReadList { list }, Step::random_read()];
+            let _ = reader.read_at(Level::ReadYourWrites(number), steps, options);
+        }
+    }
+
+    /// Returns the number of the transaction.
+    pub fn write_in_statement(&mut self, steps: Vec<Step>) -> Result<i64, Failure> {
         self.connect()?;
         let (number, mut write) = self.clients.begin_write(steps);
         let answer = self.run(&statement_of(&write.steps, STORE_NUMBER), number.into());
         let answer = answer.map(|rows| write.results = results_of(rows));
         self.clients
             .end_write(number, write, outcome_of(&answer), remark(&answer));
-        answer
+        answer.map(|()| number)
     }
 
+    /// A lock must be the first step.
     fn write_in_transaction(&mut self, steps: Vec<Step>) {
         let (number, mut write) = self.clients.begin_write(steps);
         if self.ask(BEGIN, &[map([])]).is_err() {
             return;
         }
-        let ran = self.run_steps(&write.steps, number, &mut write.results);
+        let (first, others) = write.steps.split_at(1);
+        let mut ran = self.run_steps(first, number, &mut write.results);
+        let first_answered = elapsed();
+        if let [Step::Lock { .. }] = first {
+            std::thread::sleep(rand::random_range(Duration::ZERO..LONGEST_HOLD_OF_LOCK));
+        }
+        ran = ran.and_then(|()| self.run_steps(others, number, &mut write.results));
         let mut answer = ran.and_then(|()| self.run(STORE_NUMBER, number.into()));
+        if let [Step::Lock { list }] = *first {
+            write.lock = Some((list, first_answered..elapsed()));
+        }
         let mut outcome = Outcome::Refused;
         if answer.is_ok() && rand::random_ratio(1, 20) {
             answer = self.ask(ROLLBACK, &[]);
@@ -100,57 +133,35 @@ impl Session {
         self.clients.end_write(number, write, outcome, remark(&answer));
     }
 
+    /// A driver would repeat the whole statement after a transient error, so none of its transactions may have committed then.
+    fn write_in_batches(&mut self) {
+        const STATEMENT: &str = "UNWIND $n AS row CALL (row) { MATCH (l:List {key: row[1]}) SET l.values = l.values + row[0] \
+                                 CREATE (:Done {number: row[0]}) } IN TRANSACTIONS OF 1 ROW";
+        let mut rows = Vec::new();
+        let mut writes = Vec::new();
+        for _ in 0..BATCHES {
+            let list = rand::random_range(0..LISTS);
+            let (number, mut write) = self.clients.begin_write(vec![Step::Append { list }]);
+            write.follows = writes.last().map(|(previous, _)| *previous);
+            rows.push(Value::List(vec![number.into(), (list as i64).into()]));
+            writes.push((number, write));
+        }
+        let answer = self.run(STATEMENT, Value::List(rows));
+        for (number, write) in writes {
+            self.clients
+                .end_write(number, write, outcome_of(&answer), remark(&answer));
+        }
+    }
+
     fn run_steps(&mut self, steps: &[Step], number: i64, results: &mut Vec<Values>) -> Result<(), Failure> {
         for step in steps {
             results.extend(results_of(self.run(&step.cypher(), number.into())?));
         }
         Ok(())
     }
-
-    /// Runs a statement whose only parameter is `$n`.
-    pub fn run(&mut self, statement: &str, parameter: Value) -> Result<Vec<Vec<Value>>, Failure> {
-        self.ask(RUN, &[statement.into(), map([("n", parameter)]), map([])])?;
-        self.pull()
-    }
-
-    fn pull(&mut self) -> Result<Vec<Vec<Value>>, Failure> {
-        self.ask(PULL, &[map([("n", (-1).into())])])
-    }
-
-    /// Unlike the other requests, this one may fail for any reason. The session cannot be used afterwards.
-    pub fn can_read(mut self, database: &str) -> bool {
-        let run = [
-            "MATCH (n) RETURN count(n)".into(),
-            map([]),
-            map([("db", database.into())]),
-        ];
-        self.connect().is_ok_and(|bolt| {
-            bolt.try_ask(RUN, &run).is_ok() && bolt.try_ask(PULL, &[map([("n", (-1).into())])]).is_ok()
-        })
-    }
-
-    fn ask(&mut self, tag: u8, fields: &[Value]) -> Result<Vec<Vec<Value>>, Failure> {
-        let (rows, _) = self.connect()?.try_ask(tag, fields).inspect_err(|failure| {
-            let is_expected = is_refusal(failure) || leaves_outcome_unknown(failure);
-            assert!(is_expected, "no fault explains {failure:?}, the answer to {fields:?}");
-            self.connection = None;
-        })?;
-        let values = |row: Vec<kotoba_cypher::Cell>| row.into_iter().map(|cell| cell.into_value().unwrap()).collect();
-        Ok(rows.into_iter().map(values).collect())
-    }
-
-    fn connect(&mut self) -> Result<&mut Bolt, Failure> {
-        if self.connection.is_none() {
-            let address = self.only_member.unwrap_or_else(|| self.clients.any_member());
-            let connection = Bolt::try_connect(address, hello_at_level(self.level))?;
-            connection.stream.set_read_timeout(Some(TIMEOUT)).unwrap();
-            self.connection = Some(connection);
-        }
-        Ok(self.connection.as_mut().unwrap())
-    }
 }
 
-fn statement_of(steps: &[Step], last_clause: &str) -> String {
+pub fn statement_of(steps: &[Step], last_clause: &str) -> String {
     let columns = Vec::from_iter((0..steps.len()).map(|position| format!("result{position}")));
     let mut statement = String::new();
     for (step, column) in steps.iter().zip(&columns) {
@@ -159,44 +170,9 @@ fn statement_of(steps: &[Step], last_clause: &str) -> String {
     format!("{statement}{last_clause} RETURN {}", columns.join(", "))
 }
 
-fn results_of(rows: Vec<Vec<Value>>) -> Vec<Values> {
+pub fn results_of(rows: Vec<Vec<Value>>) -> Vec<Values> {
     let [row] = &rows[..] else {
         panic!("a step has returned these rows instead of one: {rows:?}");
     };
     row.iter().map(integers).collect()
-}
-
-pub fn integers(value: &Value) -> Values {
-    let Value::List(list) = value else {
-        panic!("{value:?} is not a list");
-    };
-    list.iter().map(integer).collect()
-}
-
-pub fn integer(value: &Value) -> i64 {
-    let Value::Integer(integer) = value else {
-        panic!("{value:?} is not an integer");
-    };
-    *integer
-}
-
-fn outcome_of<T>(answer: &Result<T, Failure>) -> Outcome {
-    match answer {
-        Ok(_) => Outcome::Acknowledged,
-        Err(failure) if is_refusal(failure) => Outcome::Refused,
-        Err(_) => Outcome::Unknown,
-    }
-}
-
-fn remark<T>(answer: &Result<T, Failure>) -> &str {
-    answer.as_ref().err().map_or("", |failure| &failure.message)
-}
-
-/// A driver repeats the transaction after these errors, so it must not have committed.
-fn is_refusal(failure: &Failure) -> bool {
-    failure.code.starts_with("Neo.TransientError.")
-}
-
-fn leaves_outcome_unknown(failure: &Failure) -> bool {
-    [bolt::CLOSED, bolt::TIMED_OUT, code::UNKNOWN_OUTCOME].contains(&failure.code.as_str())
 }

@@ -1,6 +1,10 @@
 //! The clients of a scenario. They run random transactions, and record what they are told.
 
 pub mod cypher;
+pub mod drivers;
+mod routing;
+mod service;
+pub mod session;
 mod typed;
 
 use std::net::SocketAddr;
@@ -10,12 +14,12 @@ use std::time::Duration;
 
 use kotoba_harness::cluster::Cluster;
 use kotoba_simulator::{elapsed, trace};
-use rand::seq::IndexedRandom;
+use rand::seq::{IndexedRandom, IteratorRandom};
 use tokio::task::JoinSet;
 
-use self::cypher::Session;
-use crate::history::{History, Outcome, Read, Write};
-use crate::model::{Step, Values};
+use self::session::Session;
+use crate::history::{History, Level, Outcome, Read, Write};
+use crate::model::{LISTS, Step, Values};
 
 const CYPHER_CLIENTS: usize = 4;
 const TYPED_CLIENTS: usize = 2;
@@ -46,7 +50,27 @@ impl Clients {
             let constraint = format!("CREATE CONSTRAINT FOR (n:{label}) REQUIRE n.key IS UNIQUE");
             session.run(&constraint, 0.into()).unwrap();
         }
-        typed::create_lists(cluster).await
+        session.run(&tag_constraint(0), 0.into()).unwrap();
+        self.history.lock().unwrap().unique_tags.push(elapsed()..Duration::MAX);
+        typed::create_lists(cluster, 0..LISTS).await
+    }
+
+    /// Gives the first list so many relationships that they are cached in chunks. The steps skip them, because they have no number.
+    pub fn create_long_list(self: &Arc<Self>) {
+        let mut session = Session::new(self, "strong");
+        // The far end decides the chunk, and each of these statements chooses another slot.
+        for _ in 0..8 {
+            let statement =
+                "MATCH (l:List {key: 0}) CREATE (f:Filler) WITH l, f UNWIND range(1, 130) AS i CREATE (l)-[:TO]->(f)";
+            session.run(statement, 0.into()).unwrap();
+        }
+    }
+
+    /// Returns the timestamp of one of the newest commits in the stream. The consumer has passed it.
+    pub fn timestamp_in_stream(&self, newest_commits: usize) -> Option<i64> {
+        let history = self.history.lock().unwrap();
+        let passed = history.stream.iter().rev().skip(1).take(newest_commits);
+        passed.choose(&mut rand::rng()).map(|commit| commit.timestamp)
     }
 
     pub fn start(self: &Arc<Self>, cluster: &Cluster, list_ids: &[u64]) -> JoinSet<()> {
@@ -101,10 +125,9 @@ impl Clients {
     fn begin_write(&self, steps: Vec<Step>) -> (i64, Write) {
         let write = Write {
             steps,
-            results: Vec::new(),
             began: elapsed(),
             ended: Duration::MAX,
-            outcome: Outcome::Unknown,
+            ..Write::default()
         };
         (self.last_number.fetch_add(1, Ordering::Relaxed) + 1, write)
     }
@@ -121,13 +144,18 @@ impl Clients {
         self.history.lock().unwrap().writes.insert(number, write);
     }
 
-    fn note_read(&self, began: Duration, steps: Vec<Step>, results: Vec<Values>, is_strong: bool) {
+    fn note_read(&self, began: Duration, steps: Vec<Step>, results: Vec<Values>, level: Level) {
         self.history.lock().unwrap().reads.push(Read {
             steps,
             results,
             began,
             ended: elapsed(),
-            is_strong,
+            level,
         });
     }
+}
+
+/// Each creation has a name of its own, so that a delayed request to drop an earlier one does no harm.
+pub fn tag_constraint(generation: u64) -> String {
+    format!("CREATE CONSTRAINT tags{generation} FOR (n:Tag) REQUIRE n.key IS UNIQUE")
 }

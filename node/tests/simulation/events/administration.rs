@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use kotoba_graph::value::Value;
 use kotoba_proto::v1::scale_request::PartitionCount;
 use kotoba_proto::v1::{RebalanceRequest, ScaleRequest};
 use kotoba_simulator::{elapsed, trace};
@@ -10,8 +9,7 @@ use kotoba_state::meta::MemberState;
 use rand::seq::IndexedRandom;
 use tokio::time::{sleep, timeout};
 
-use super::{Effect, Events, any};
-use crate::clients::cypher::Session;
+use super::{Effect, Events, any, up_to};
 
 const MAX_JOINS: usize = 2;
 const MAX_PARTITIONS: u32 = 8;
@@ -36,6 +34,15 @@ impl Events {
             admin.rebalance(RebalanceRequest { dry_run: false }).await?;
             Ok(None)
         });
+    }
+
+    /// These members join in the first half minute, and the cluster decides by itself how it grows.
+    pub fn plan_newcomers(&mut self, count: u64) {
+        for _ in 0..count {
+            let member = self.cluster.new_place();
+            self.name_peers(member);
+            self.restarts.insert(member, elapsed() + up_to(Duration::from_secs(30)));
+        }
     }
 
     /// A member with an empty disk joins through its peers.
@@ -120,56 +127,7 @@ impl Events {
         }
     }
 
-    pub(super) fn build_index(&mut self) {
-        let label = any(&["User", "Done"]);
-        let mut session = Session::new(&self.clients, "strong");
-        self.requests.spawn_blocking(move || {
-            let statements = [
-                format!("DROP INDEX by{label} IF EXISTS"),
-                format!("CREATE INDEX by{label} IF NOT EXISTS FOR (n:{label}) ON (n.number)"),
-                "CALL db.awaitIndexes()".to_owned(),
-            ];
-            let is_built = statements
-                .iter()
-                .all(|statement| session.run(statement, Value::Null).is_ok());
-            is_built.then_some(Effect::IndexBuild)
-        });
-    }
-
-    /// A few of these transactions fill a segment of the log, and make snapshots and splits take several steps.
-    pub(super) fn write_large_values(&mut self) {
-        const STATEMENT: &str = "UNWIND range(1, 8) AS i CREATE (:Large {text: apoc.text.repeat(randomUUID(), 6000)})";
-        let mut session = Session::new(&self.clients, "strong");
-        let write = move || session.run(STATEMENT, Value::Null).ok().map(|_| Effect::LargeWrite);
-        self.requests.spawn_blocking(write);
-    }
-
-    /// Creates, replaces and drops a database, each step at any member. Its nodes have a label that the checks of the default
-    /// database count.
-    pub(super) fn replace_database(&mut self) {
-        let (clients, name) = (self.clients.clone(), format!("tenant{}", rand::random::<u32>()));
-        self.requests.spawn_blocking(move || {
-            let run = |statement: String| Session::new(&clients, "strong").run(&statement, Value::Null);
-            let count = || run(format!("USE {name} MATCH (n:Done) RETURN count(n)"));
-            for command in ["CREATE", "CREATE OR REPLACE"] {
-                run(format!("{command} DATABASE {name}")).ok()?;
-                assert_eq!(count().ok()?, [[Value::from(0)]], "{name} is not empty");
-                run(format!(
-                    "USE {name} UNWIND range(1, 20) AS i CREATE (:Done {{number: i}})"
-                ))
-                .ok()?;
-                assert_eq!(count().ok()?, [[Value::from(20)]], "{name} has lost a write");
-            }
-            run(format!("DROP DATABASE {name}")).ok()?;
-            assert!(
-                !Session::new(&clients, "strong").can_read(&name),
-                "{name} is served after its drop"
-            );
-            Some(Effect::DatabaseReplacement)
-        });
-    }
-
-    fn request(
+    pub(super) fn request(
         &mut self,
         name: &'static str,
         request: impl Future<Output = anyhow::Result<Option<Effect>>> + Send + 'static,

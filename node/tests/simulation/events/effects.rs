@@ -1,6 +1,8 @@
 //! Counts what the events have really done. A request that was refused, or a cut of an unused link, does not count.
 
-use super::Events;
+use kotoba_harness::simulation::taken_paths;
+
+use super::{Events, LastingFault};
 use crate::counts::Counts;
 
 /// The effects that neither the simulator nor the cluster counts.
@@ -16,14 +18,18 @@ pub enum Effect {
     Pause,
     LowSpace,
     LostDisk,
+    OlderDisk,
     ClockJump,
     LeadershipTransfer,
     IndexBuild,
     LargeWrite,
+    CommitInPieces,
+    ConstraintChange,
+    Collection,
     DatabaseReplacement,
 }
 
-const NAMES: [(Effect, &str); 15] = [
+const NAMES: [(Effect, &str); 19] = [
     (Effect::Kill, "kills"),
     (Effect::KillOfAll, "kills of all members"),
     (Effect::KillOfAllInSplit, "kills of all members during a split"),
@@ -34,11 +40,25 @@ const NAMES: [(Effect, &str); 15] = [
     (Effect::Pause, "pauses"),
     (Effect::LowSpace, "disks low on space"),
     (Effect::LostDisk, "disks lost"),
+    (Effect::OlderDisk, "starts from an older disk"),
     (Effect::ClockJump, "clock jumps"),
     (Effect::LeadershipTransfer, "leadership transfers"),
     (Effect::IndexBuild, "index builds"),
     (Effect::LargeWrite, "large writes"),
+    (Effect::CommitInPieces, "commits in pieces acknowledged"),
+    (Effect::ConstraintChange, "constraints dropped and created again"),
+    (Effect::Collection, "floors raised under writes"),
     (Effect::DatabaseReplacement, "databases replaced and dropped"),
+];
+
+/// The members log these messages with the target `kotoba_paths`.
+const PATHS: [&str; 6] = [
+    "batches of several commands",
+    "chunks of long lists loaded",
+    "commits in pieces",
+    "optimistic reads",
+    "optimistic reads that started over",
+    "reads from the cache of a remote partition",
 ];
 
 impl Events {
@@ -65,6 +85,19 @@ impl Events {
         for (_, name) in NAMES {
             counts.add(name, 0);
         }
+        for path in PATHS {
+            counts.add(path, 0);
+        }
+        for (path, count) in taken_paths() {
+            assert!(
+                PATHS.contains(&path.as_str()),
+                "nothing notices if {path:?} no longer occur"
+            );
+            counts.add(&path, count);
+        }
+        for fault in LastingFault::ALL {
+            counts.add(&fault.name_of_count(), 0);
+        }
         for member in self.cluster.numbers() {
             let effects = self.cluster.machine(member).effects();
             counts.add("packets held by a cut link", effects.held_packets);
@@ -72,6 +105,7 @@ impl Events {
             counts.add("preemptions", effects.preemptions);
             counts.add("connections reset", effects.reset_connections);
             counts.add("syncs that were slow", effects.slow_syncs);
+            counts.add("syncs that hung", effects.hung_syncs);
             counts.add("syncs that failed", effects.failed_syncs);
             counts.add("unsynced sectors lost", effects.lost_sectors);
             counts.add("unsynced directory changes lost", effects.lost_directory_changes);

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use kotoba_node::disk_space::Level;
 use kotoba_simulator::{elapsed, trace};
+use tokio::time::sleep;
 
 use super::{Effect, Events, any, length_of_a_fault, up_to};
 
@@ -12,6 +13,8 @@ const MAX_OPERATIONS_TO_POWER_LOSS: u32 = 100;
 const LONGEST_LATENCY: Duration = Duration::from_millis(400);
 const LONGEST_PREEMPTION: Duration = Duration::from_millis(200);
 const LONGEST_SYNC: Duration = Duration::from_millis(800);
+/// No further fault begins for this time after a start from an older disk.
+const TIME_TO_NOTICE_OLDER_DISK: Duration = Duration::from_secs(2);
 
 /// The end of a fault of a member.
 #[derive(Debug)]
@@ -20,6 +23,7 @@ pub enum Repair {
     Processor(u64),
     Links(Vec<(u64, u64)>),
     Disk(u64),
+    HangingDisk(u64),
     /// After a failed sync, a member or one of its replicas stops until the next start.
     FailedSync(u64),
     Space(u64),
@@ -51,6 +55,10 @@ impl Events {
 
     pub(super) async fn stop(&mut self, member: u64) {
         self.cluster.machine(member).resume();
+        // A stop waits for the disk, and nothing is repaired meanwhile.
+        if self.is_pending(|repair| matches!(repair, Repair::HangingDisk(hanging) if *hanging == member)) {
+            self.cluster.machine(member).repair_disk();
+        }
         self.count_work_of(member);
         self.cluster.stop(member).await;
         self.restarts.insert(member, elapsed() + length_of_a_fault());
@@ -79,10 +87,15 @@ impl Events {
             1 => incoming.collect(),
             _ => outgoing.chain(incoming).collect(),
         };
+        let repair = self.cut(links);
+        self.repair_later(repair);
+    }
+
+    pub(super) fn cut(&self, links: Vec<(u64, u64)>) -> Repair {
         for (from, to) in &links {
             self.cluster.machine(*from).cut_link_to(self.cluster.machine(*to));
         }
-        self.repair_later(Repair::Links(links));
+        Repair::Links(links)
     }
 
     pub(super) fn slow_down_links(&mut self, member: u64) {
@@ -105,6 +118,11 @@ impl Events {
         self.repair_later(Repair::Disk(member));
     }
 
+    pub(super) fn hang_disk(&mut self, member: u64) {
+        self.cluster.machine(member).hang_disk();
+        self.repair_later(Repair::HangingDisk(member));
+    }
+
     pub(super) fn fail_sync(&mut self, member: u64) {
         self.cluster.machine(member).fail_next_sync();
         self.repair_later(Repair::FailedSync(member));
@@ -124,6 +142,50 @@ impl Events {
         self.cluster.lose_disk(member);
         self.name_peers(member);
         self.count(Effect::LostDisk);
+    }
+
+    pub(super) fn copy_disk(&mut self, member: u64) {
+        let serves = self.cluster.host(member).process.ready().is_ok();
+        if self.has_lost_disk || self.copied_disk.is_some() || !self.are_all_reachable() || !serves {
+            return trace("== nothing happens, because of other faults");
+        }
+        self.cluster.copy_disk(member);
+        self.copied_disk = Some((member, elapsed() + length_of_a_fault()));
+    }
+
+    /// An older disk counts as the one lost disk of a run. Only the other members can tell that it is older, so they must answer.
+    pub(super) async fn start_from_copy_if_due(&mut self) {
+        let Some((member, due)) = self.copied_disk else {
+            return;
+        };
+        if elapsed() < due || self.has_lost_disk || !self.are_all_reachable() {
+            return;
+        }
+        self.has_lost_disk = true;
+        for other in self.cluster.numbers() {
+            self.cluster.machine(other).repair_disk();
+        }
+        self.start_from_copy(member).await;
+        sleep(TIME_TO_NOTICE_OLDER_DISK).await;
+    }
+
+    pub(super) async fn start_from_copy(&mut self, member: u64) {
+        trace(&format!("== member {member} gets its older disk"));
+        self.crash(member).await;
+        self.restarts.remove(&member);
+        self.cluster.restore_disk(member);
+        self.start(member).await;
+        self.count(Effect::OlderDisk);
+    }
+
+    fn are_all_reachable(&self) -> bool {
+        let hides_member =
+            |repair: &Repair| matches!(repair, Repair::Pause(_) | Repair::Links(_) | Repair::FailedSync(_));
+        self.cluster.started() == self.cluster.numbers() && !self.is_pending(hides_member)
+    }
+
+    fn is_pending(&self, is_wanted: impl Fn(&Repair) -> bool) -> bool {
+        self.repairs.iter().any(|(_, repair)| is_wanted(repair))
     }
 
     pub(super) fn shift_clock(&mut self, member: u64) {
@@ -151,7 +213,7 @@ impl Events {
                     self.cluster.machine(from).repair_link_to(self.cluster.machine(to));
                 }
             }
-            Repair::Disk(member) => self.cluster.machine(member).repair_disk(),
+            Repair::Disk(member) | Repair::HangingDisk(member) => self.cluster.machine(member).repair_disk(),
             Repair::FailedSync(member) => {
                 if started.contains(&member) {
                     self.crash(member).await;

@@ -5,6 +5,8 @@
 mod administration;
 mod effects;
 mod faults;
+mod jobs;
+mod lasting;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,11 +15,13 @@ use std::time::Duration;
 use kotoba_harness::cluster::Cluster;
 use kotoba_simulator::{elapsed, trace};
 use rand::seq::IndexedRandom;
+use tokio::sync::Mutex;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
 use self::effects::Effect;
 use self::faults::Repair;
+pub use self::lasting::LastingFault;
 use crate::clients::Clients;
 use crate::counts::Counts;
 use crate::invariants;
@@ -43,9 +47,11 @@ pub enum Event {
     SlowLinks,
     ConnectionReset,
     SlowDisk,
+    HangingDisk,
     FailedSync,
     LowSpace,
     LostDisk,
+    OlderDisk,
     ClockJump,
     Join,
     Drain,
@@ -53,11 +59,15 @@ pub enum Event {
     LeadershipTransfer,
     IndexBuild,
     LargeWrite,
+    Burst,
+    CommitInPieces,
+    ConstraintChange,
+    Collection,
     DatabaseReplacement,
 }
 
 impl Event {
-    pub const ALL: [Event; 23] = [
+    pub const ALL: [Event; 29] = [
         Event::Kill,
         Event::KillOfAll,
         Event::PowerLoss,
@@ -70,9 +80,11 @@ impl Event {
         Event::SlowLinks,
         Event::ConnectionReset,
         Event::SlowDisk,
+        Event::HangingDisk,
         Event::FailedSync,
         Event::LowSpace,
         Event::LostDisk,
+        Event::OlderDisk,
         Event::ClockJump,
         Event::Join,
         Event::Drain,
@@ -80,6 +92,10 @@ impl Event {
         Event::LeadershipTransfer,
         Event::IndexBuild,
         Event::LargeWrite,
+        Event::Burst,
+        Event::CommitInPieces,
+        Event::ConstraintChange,
+        Event::Collection,
         Event::DatabaseReplacement,
     ];
 }
@@ -98,7 +114,11 @@ pub struct Events {
     founders: usize,
     founding_partitions: u32,
     requested_partitions: u32,
+    /// The generation of the constraint on tags. The request that changes it holds the lock.
+    tag_constraint: Arc<Mutex<u64>>,
     has_lost_disk: bool,
+    /// The member whose disk was copied, and the time from which it may start from the copy.
+    copied_disk: Option<(u64, Duration)>,
 }
 
 impl Events {
@@ -114,7 +134,9 @@ impl Events {
             restarts: BTreeMap::new(),
             requests: JoinSet::new(),
             requested_partitions: 0,
+            tag_constraint: Arc::default(),
             has_lost_disk: false,
+            copied_disk: None,
         }
     }
 
@@ -180,9 +202,11 @@ impl Events {
             Event::SlowLinks => self.slow_down_links(member),
             Event::ConnectionReset => self.cluster.machine(member).reset_connections(),
             Event::SlowDisk => self.slow_down_disk(member),
+            Event::HangingDisk => self.hang_disk(member),
             Event::FailedSync => self.fail_sync(member),
             Event::LowSpace => self.fill_disk(member),
             Event::LostDisk => self.lose_disk(member).await,
+            Event::OlderDisk => self.copy_disk(member),
             Event::ClockJump => self.shift_clock(member),
             Event::Join => self.join(),
             Event::Drain => self.drain(member),
@@ -190,6 +214,10 @@ impl Events {
             Event::LeadershipTransfer => self.transfer_leadership(member),
             Event::IndexBuild => self.build_index(),
             Event::LargeWrite => self.write_large_values(),
+            Event::Burst => self.write_in_burst(),
+            Event::CommitInPieces => self.commit_in_pieces(),
+            Event::ConstraintChange => self.change_constraint(),
+            Event::Collection => self.collect_garbage(),
             Event::DatabaseReplacement => self.replace_database(),
         }
     }
@@ -203,6 +231,7 @@ impl Events {
         for (member, _) in Vec::from_iter(self.restarts.extract_if(.., |_, due| *due <= now)) {
             self.start(member).await;
         }
+        self.start_from_copy_if_due().await;
     }
 
     async fn collect_dead_members(&mut self) {

@@ -152,7 +152,7 @@ pub async fn back_up_disks(
     }
     manifest.remarks.iter().for_each(|remark| progress.remark(remark));
     if manifest.remarks.is_empty() {
-        progress.remark("the disks hold a majority of every partition: all that was acknowledged before their members stopped is there");
+        progress.remark("the disks hold a majority of every partition: all that was acknowledged before the first of them was stopped or copied is there");
     }
     writer.finish(manifest).await
 }

@@ -46,9 +46,7 @@ pub async fn serve(config: Config) -> anyhow::Result<()> {
     }
     member.stop().await;
     match process.fatal() {
-        Some(reason) => Err(anyhow::anyhow!(
-            "{reason}; check the disk, then start this member again"
-        )),
+        Some(reason) => Err(anyhow::anyhow!(reason)),
         None => Ok(()),
     }
 }
@@ -135,6 +133,7 @@ impl Member {
             running.transfer_leadership(HAND_OVER_WITHIN).await;
         }
         // What they asked for may wait for what members send.
+        self.process.clients_cancelled_at.get_or_init(tokio::time::Instant::now);
         self.process.clients_cancel.cancel();
         tokio::join!(
             end(&mut self.for_clients, SHUTDOWN_WITHIN),

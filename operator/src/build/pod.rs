@@ -154,7 +154,11 @@ fn container(cluster: &ValidatedCluster, group: &PodGroup, recipe: &Recipe) -> C
         // Ten minutes: a member with much state recovers it before it serves /livez.
         startup_probe: Some(probe("/livez", 5, 120)),
         liveness_probe: Some(probe("/livez", 10, 6)),
-        readiness_probe: Some(probe(group.readiness_path, 5, 2)),
+        // A pod that hangs must have left the Service when its drivers give up on it, which they do after 6 s.
+        readiness_probe: Some(Probe {
+            timeout_seconds: Some(2),
+            ..probe(group.readiness_path, 2, 2)
+        }),
         volume_mounts: Some(vec![
             mount(DATA_VOLUME, DATA_DIRECTORY, false),
             mount(CONFIG_VOLUME, CONFIG_DIRECTORY, true),

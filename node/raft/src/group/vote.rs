@@ -18,9 +18,10 @@ pub struct PersistedVote {
 }
 
 impl Group {
-    /// What this replica's vote is now; none where it never had one.
+    /// What this replica's vote is now; none where it never had one, or if an older disk may have lost a later one.
     pub fn persisted_vote(&self) -> Option<PersistedVote> {
         let vote = self.inner.log.vote()?;
+        self.inner.transport.abstention.check_leader(self.id(), vote).ok()?;
         Some(PersistedVote {
             replica: self.replica(),
             term: vote.leader_id.term,

@@ -366,7 +366,10 @@ impl Groups {
 
     /// Returns the free space inside the state files of all replicas.
     pub fn reusable_bytes(&self) -> u64 {
-        self.list().iter().map(|group| group.local().state.reusable_bytes()).sum()
+        self.list()
+            .iter()
+            .map(|group| group.local().state.reusable_bytes())
+            .sum()
     }
 
     /// What the log and the running replicas take on disk now. Blocks.

@@ -137,7 +137,7 @@ pub trait LogDisk: Send + Sync + 'static {
     /// Returns the number of the last durable frame. It never falls, and every commit that writes something raises it.
     fn last_frame(&self) -> u64;
 
-    /// Syncs without writing anything, which shows whether the disk of an idle member still answers.
+    /// Writes and syncs without changing the log, which shows whether the disk of an idle member still answers.
     fn probe(&self) -> Result<(), LogError>;
 
     /// Pins entries that are committed now.

@@ -162,7 +162,8 @@ impl ReplicaLogHandle {
         let state = lock(&self.log.state);
         let committed = state.committed.filter(|_| Some(request.vote) >= state.vote)?;
         // Until a snapshot has replaced them, the entries of a shorter log can be left over from a deposed leader.
-        let can_compare = state.index.last() >= Some(committed) && !state.index.contradicts(committed);
+        let can_compare = state.index.last().is_some_and(|last| last.index() >= committed.index())
+            && !state.index.contradicts(committed);
         let sent = request.entries.iter().map(|entry| entry.log_id);
         let sent = request.prev_log_id.into_iter().chain(sent);
         sent.take_while(|log_id| log_id.index() <= committed.index())

@@ -59,12 +59,22 @@ pub struct Registry {
 impl Registry {
     /// Refuses an append request that the replica must not see.
     pub fn check_append(&self, replica: &LocalReplica, request: &AppendRequest) -> Result<(), String> {
-        replica.abstention.check_leader(replica.key.group, request.vote)?;
+        self.check_leader(replica, request.vote)?;
         if let Some(sent) = replica.log.contradiction_in(request)
             && self.contradicted.set(replica.key.group).is_ok()
         {
             tracing::warn!(replica = %replica.key, %sent, "the leader's log contradicts an entry that is committed here");
         }
+        self.check_history()
+    }
+
+    /// Refuses a leader that the replica must not follow.
+    pub fn check_leader(&self, replica: &LocalReplica, vote: Vote) -> Result<(), String> {
+        replica.abstention.check_leader(replica.key.group, vote)?;
+        self.check_history()
+    }
+
+    fn check_history(&self) -> Result<(), String> {
         match self.contradicted.get() {
             Some(_) => Err("the disk of this member has another history than its leader".to_owned()),
             None => Ok(()),

@@ -18,6 +18,7 @@ mod repair;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use futures::future::join_all;
@@ -72,6 +73,7 @@ pub(super) async fn watch(process: Arc<Process>, running: Arc<MemberRuntime>, as
         running,
         assignment,
         began: Instant::now(),
+        has_met_earlier_release: AtomicBool::new(false),
     };
     let Some(Err(reason)) = watcher.process.member_cancel.run_until_cancelled(watcher.watch()).await else {
         return;
@@ -84,6 +86,8 @@ struct Watcher {
     running: Arc<MemberRuntime>,
     assignment: Assignment,
     began: Instant,
+    /// In the last round of a repair, a member did not know the call.
+    has_met_earlier_release: AtomicBool,
 }
 
 impl Watcher {
@@ -91,7 +95,7 @@ impl Watcher {
     async fn watch(&self) -> Result<Infallible, String> {
         self.check_disk().await?;
         self.mark().await;
-        if self.process.with_marks(|marks| marks.is_older()).await || self.is_found_older_at_start().await? {
+        if self.process.has_older_disk().await || self.is_found_older_at_start().await? {
             self.repair().await?;
         }
         self.process.gate.open();
@@ -101,7 +105,8 @@ impl Watcher {
         }
         // Its replicas may lead or have votes under way, so the repair needs a new start.
         self.process.end_with(
-            "a member that was unreachable at the start has shown that this disk is an older copy; the next start repairs it"
+            "a member that was unreachable at the start has shown that this disk is an older copy; \
+             start this member again, which repairs it"
                 .to_owned(),
         );
         std::future::pending().await

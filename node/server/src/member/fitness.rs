@@ -49,6 +49,11 @@ impl Impairment {
         };
         Self::CAUSES[position]
     }
+
+    /// Returns the message for a client or a probe.
+    pub fn refusal(&self) -> String {
+        format!("this member cannot work: {self}")
+    }
 }
 
 /// The text continues "member 2 cannot work: ".
@@ -172,10 +177,6 @@ impl Fitness {
         }
         if impairment != Some(Impairment::Isolated) {
             self.set_last_resort(false);
-        }
-        // The meta leader still counts a member as silent for a moment after it has recovered.
-        if before.as_ref().is_some_and(|(before, _)| *before != Impairment::Slow) {
-            state.counted_as_silent = None;
         }
         let since = before.map_or_else(Instant::now, |(_, since)| since);
         state.impaired = impairment.map(|impairment| (impairment, since));

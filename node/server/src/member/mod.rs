@@ -108,6 +108,8 @@ pub struct Process {
     pub cancel: CancellationToken,
     /// Ends the service of clients, which comes first where there is time.
     pub clients_cancel: CancellationToken,
+    /// Open transactions count their remaining time from here.
+    pub clients_cancelled_at: Arc<OnceLock<tokio::time::Instant>>,
     identity: Mutex<Identity>,
     /// Closed until the member may take part in its cluster.
     pub gate: Arc<Gate>,
@@ -155,6 +157,7 @@ impl Process {
             config,
             member_cancel: cancel.child_token(),
             clients_cancel: cancel.child_token(),
+            clients_cancelled_at: Arc::default(),
             cancel,
             identity: Mutex::new(identity),
             marks: Arc::new(Mutex::new(marks)),

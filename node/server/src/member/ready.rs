@@ -32,7 +32,7 @@ impl Process {
         match self.fitness.refusal() {
             // These members are kept for Eventual reads.
             Some(Impairment::Isolated) if self.config.is_read_replica || self.fitness.is_last_resort() => self.ready(),
-            Some(impairment) => Err(format!("this member cannot work: {impairment}")),
+            Some(impairment) => Err(impairment.refusal()),
             None => self.ready(),
         }
     }

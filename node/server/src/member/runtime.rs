@@ -52,6 +52,8 @@ const FETCH_AGAIN_AFTER: Duration = Duration::from_millis(500);
 /// requests for less; and so do queries that run.
 const MIN_RETENTION: Duration = Duration::from_secs(120);
 
+pub(super) const CHECK_THE_DISK: &str = "check the disk, then start this member again";
+
 /// Why the member cannot run on this disk.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
@@ -90,6 +92,8 @@ pub struct MemberRuntime {
     pub observed: watch::Receiver<Option<Arc<Observation>>>,
     /// The process ends: leaders are handed over, and none is wanted here.
     pub stopping: AtomicBool,
+    /// A sync of the log has been slow in the last seconds.
+    pub has_slow_disk: Arc<AtomicBool>,
     /// The time of day here.
     pub clock: Arc<dyn WallClock>,
     /// The space on the disk here.
@@ -191,6 +195,7 @@ impl MemberRuntime {
             partitions,
             observed,
             stopping: AtomicBool::new(false),
+            has_slow_disk: Arc::default(),
             clock: process.config.clock.clone(),
             space: process.space.clone(),
             short: Arc::default(),
@@ -232,7 +237,7 @@ impl MemberRuntime {
         ));
         let driver = Driver {
             meta: self.meta.clone(),
-            groups: self.groups.clone(),
+            has_slow_disk: self.has_slow_disk.clone(),
             client: self.meta_client.clone(),
             catalogue: self.catalogue.clone(),
             peers: self.peers.clone(),
@@ -479,7 +484,7 @@ async fn open_groups(
     let (reason, cancel) = (process.fatal.clone(), process.cancel.clone());
     let fatal = Box::new(move |fatal: kotoba_raft::Fatal| {
         error!(error = %fatal, "the disk failed: this process ends, and nothing more is acknowledged");
-        let _ = reason.set(fatal.to_string());
+        let _ = reason.set(format!("{fatal}; {CHECK_THE_DISK}"));
         cancel.cancel();
     });
     Groups::open(config, Arc::new(addresses.clone()), fatal)

@@ -70,7 +70,7 @@ impl ClientEndpoint {
     /// Sends a client that needs a majority to another member, if this one cannot work.
     fn check_fitness(&self) -> Result<(), Status> {
         match self.process.fitness.refusal() {
-            Some(impairment) => Err(status(Kind::NoLeader, format!("this member cannot work: {impairment}"))),
+            Some(impairment) => Err(status(Kind::NoLeader, impairment.refusal())),
             None => Ok(()),
         }
     }

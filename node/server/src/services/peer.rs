@@ -32,7 +32,6 @@ use tonic::{Request, Response, Status};
 use super::joining::other_purpose;
 use crate::member::Process;
 use crate::member::copies::log_ends;
-use crate::member::fitness::Impairment;
 use crate::member::identity::{Assignment, PeerAddress};
 use crate::member::removed::answer_to_removed_member;
 use crate::member::runtime::MemberRuntime;
@@ -310,9 +309,18 @@ impl PeerService for PeerEndpoint {
 
     async fn get_log_ends(&self, request: Request<GetLogEndsRequest>) -> Answer<GetLogEndsResponse> {
         let envelope = request.into_inner().envelope.unwrap_or_default();
-        // A member that is not past its gate may have an older disk itself.
-        if !self.process.gate.is_open() || matches!(self.process.fitness.impairment(), Some(Impairment::CopiedDisk(_)))
-        {
+        let is_meant = self
+            .process
+            .running()
+            .is_some_and(|running| is_meant(&running, &envelope));
+        if is_meant && self.process.has_older_disk().await {
+            return Ok(Response::new(GetLogEndsResponse {
+                abstains: true,
+                ..GetLogEndsResponse::default()
+            }));
+        }
+        // The call must not count as a reason to open the gate.
+        if !self.process.gate.is_open() {
             return Err(Status::unavailable(
                 "this member has not confirmed that its own disk is current",
             ));

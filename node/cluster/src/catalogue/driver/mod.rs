@@ -11,17 +11,19 @@ mod tls;
 mod upgrade;
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use futures::future::BoxFuture;
-use kotoba_raft::{Group, Groups};
+use kotoba_raft::Group;
 use kotoba_state::ids::{MemberId, PartitionId};
 use kotoba_state::meta::driver::{
     Policy, elected_leaders, follow_leaders, next_member_steps, next_meta_step, next_read_replica_steps, next_removal,
     next_split_step, next_step, place_leaders, report_diverged,
 };
 use kotoba_state::meta::{Catalogue, Command};
+use observe::News;
 pub use observe::Observation;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
@@ -34,13 +36,12 @@ use crate::peers::clients::PeerClients;
 
 /// A command of the driver that is not logged by then is decided anew in the next pass.
 const PROPOSE_TIMEOUT: Duration = Duration::from_secs(5);
-/// A sync of the log that takes this long is slow.
-pub const SLOW_SYNC: Duration = Duration::from_secs(1);
 
 /// What the driver works with.
 pub struct Driver {
     pub meta: Group,
-    pub groups: Groups,
+    /// A sync of this member's log has been slow in the last seconds.
+    pub has_slow_disk: Arc<AtomicBool>,
     pub client: MetaClient,
     pub catalogue: LocalCatalogue,
     pub peers: Arc<PeerClients>,
@@ -95,9 +96,13 @@ impl Driver {
             return;
         }
         let catalogue = self.catalogue.get();
-        let has_working_disk = self.groups.log_busy_for() < SLOW_SYNC;
-        let full_members = self.short.told();
-        let observation = observe::observe(&catalogue, &self.meta, &self.peers, &full_members, has_working_disk).await;
+        let before = self.observed.borrow().clone();
+        let news = News {
+            full_members: self.short.told(),
+            has_working_disk: !self.has_slow_disk.load(Ordering::Relaxed),
+            before: before.as_deref(),
+        };
+        let observation = observe::observe(&catalogue, &self.meta, &self.peers, &news).await;
         self.short.tell(observation.full_members(&catalogue));
         let observation = Arc::new(observation);
         self.observed.send_replace(Some(observation.clone()));

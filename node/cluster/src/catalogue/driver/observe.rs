@@ -187,14 +187,16 @@ fn is_unfit(members: &BTreeMap<MemberId, ObserveReplicasResponse>, member: Membe
     members.get(&member).is_some_and(|answer| answer.unfit_ms.is_some())
 }
 
+/// What the meta leader tells the members when it asks them.
+pub struct News<'a> {
+    pub full_members: BTreeSet<MemberId>,
+    pub has_working_disk: bool,
+    /// The observation of the pass before.
+    pub before: Option<&'a Observation>,
+}
+
 /// Asks all members at once, and tells them what was learnt the last time.
-pub async fn observe(
-    catalogue: &Catalogue,
-    meta: &Group,
-    peers: &PeerClients,
-    full_members: &BTreeSet<MemberId>,
-    has_working_disk: bool,
-) -> Observation {
+pub async fn observe(catalogue: &Catalogue, meta: &Group, peers: &PeerClients, news: &News<'_>) -> Observation {
     let began = std::time::Instant::now();
     let current = catalogue
         .members
@@ -202,9 +204,12 @@ pub async fn observe(
         .filter(|member| member.state != MemberState::Removed);
     let request_to = |member: &Member| ObserveReplicasRequest {
         envelope: peers.envelope(member.id),
-        full_member_ids: full_members.iter().map(|member| member.0).collect(),
-        sender_has_working_disk: has_working_disk,
-        receiver_counts_as_silent: member.health != Health::Alive,
+        full_member_ids: news.full_members.iter().map(|member| member.0).collect(),
+        sender_has_working_disk: news.has_working_disk,
+        receiver_counts_as_silent: member.health != Health::Alive
+            && news
+                .before
+                .is_some_and(|before| !before.members.contains_key(&member.id)),
     };
     let asked = current.map(|member| ask(peers, member.id, request_to(member)));
     let members: BTreeMap<_, _> = join_all(asked).await.into_iter().flatten().collect();

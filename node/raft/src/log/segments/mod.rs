@@ -30,7 +30,7 @@ use std::sync::{Arc, Mutex};
 #[cfg(test)]
 pub use crashing::CrashingFolder;
 use folder::{Directory, Folder, SegmentFile};
-use frame::{Contents, Draft, Extent, SECTOR, entry_at};
+use frame::{BLOCK, Contents, Draft, Extent, SECTOR, entry_at};
 use head::Head;
 use places::{Place, Places};
 
@@ -316,7 +316,11 @@ impl LogDisk for SegmentLog {
     fn probe(&self) -> Result<(), LogError> {
         let appender = lock(&self.appender);
         let tail = &appender.as_ref().ok_or(LogError::Closed)?.tail;
-        tail.file.sync().map_err(|error| self.file_error("synced", error))
+        // A sync of an unchanged file need not reach the device. The rest of the segment consists of zeros already.
+        let length = (tail.file_bytes - tail.offset).min(BLOCK as u64) as usize;
+        let written = tail.file.write_at(tail.offset, &[0; BLOCK][..length]);
+        let synced = written.and_then(|()| tail.file.sync());
+        synced.map_err(|error| self.file_error("written", error))
     }
 
     fn pin(&self, sequences: &[u64]) -> Result<Box<dyn PinnedLog>, LogError> {

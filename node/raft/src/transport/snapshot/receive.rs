@@ -36,6 +36,9 @@ pub async fn receive(
         .map_err(Status::not_found)?;
     let header: SnapshotHeader =
         from_bytes(&first.header).map_err(|error| Status::invalid_argument(error.to_string()))?;
+    registry
+        .check_leader(&replica, header.vote)
+        .map_err(Status::failed_precondition)?;
     if let Some(vote) = early_answer(&replica, &header).await? {
         return Ok(answer(vote));
     }

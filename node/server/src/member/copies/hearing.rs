@@ -96,6 +96,11 @@ impl Process {
         Some(self.with_marks(hear).await)
     }
 
+    /// Returns whether the disk is known to be an older copy that has not caught up yet.
+    pub async fn has_older_disk(&self) -> bool {
+        self.with_marks(|marks| marks.is_older()).await
+    }
+
     /// Refuses the disk now and at every later start.
     pub(in crate::member) async fn refuse_for_good(self: &Arc<Self>, reason: Copied<'_>) {
         if let Err(error) = self.with_marks(Marks::note_other_history).await {

@@ -34,6 +34,8 @@ pub async fn answer(running: &MemberRuntime, caller: MemberId) -> GetLogEndsResp
             .map(|partition| GroupId::Partition(partition.id).number())
             .collect(),
         caller_is_removed: removed.iter().any(|member| member.id == caller),
+        start_of_caller: running.groups.log_positions().of(caller).map_or(0, |seen| seen.start),
+        abstains: false,
     }
 }
 
@@ -102,7 +104,7 @@ impl Answers {
     /// Returns the leaders that `me` may follow.
     ///
     /// A candidate saves its own vote before it asks for others. If all other voters of a group have the leader's vote, then no
-    /// vote that `me` has forgotten was for a later leader.
+    /// vote that `me` has forgotten was for a later leader. A minority that has older disks too can have elected no leader by itself.
     pub fn leaders_to_follow(&self, me: MemberId) -> Result<BTreeMap<GroupId, PersistedVote>, Obstacle> {
         let leaders = self.leaders();
         for group in self.groups_of_caller().ok_or(Obstacle::NoLeader(GroupId::Meta))? {
@@ -110,7 +112,12 @@ impl Answers {
             if !leader.voters.values().any(|member| *member == me.0) {
                 continue;
             }
-            let others = leader.voters.iter().filter(|(_, member)| **member != me.0);
+            let abstains =
+                |member: u64| member == me.0 || self.0.get(&MemberId(member)).is_some_and(|answer| answer.abstains);
+            let others = leader.voters.iter().filter(|(_, member)| !abstains(**member));
+            if others.clone().count() <= leader.voters.len() / 2 {
+                return Err(Obstacle::NoLeader(group));
+            }
             let disagreeing = others.filter(|(replica, member)| !self.follows(MemberId(**member), **replica, leader));
             if let Some(member) = disagreeing.map(|(_, member)| MemberId(*member)).min() {
                 return Err(Obstacle::Voter(member));
@@ -177,6 +184,19 @@ mod tests {
         );
         assert_eq!(term(&[(1, 7), (2, 7), (4, 7)]), Err(Obstacle::Voter(MemberId(3))));
         assert_eq!(term(&[(2, 7), (3, 7), (4, 7)]), Err(Obstacle::NoLeader(GroupId::Meta)));
+    }
+
+    #[test]
+    fn two_of_five_voters_are_repaired_together_and_three_are_not() {
+        let abstaining = GetLogEndsResponse {
+            abstains: true,
+            ..GetLogEndsResponse::default()
+        };
+        let mut answers = answers(&[(1, 7), (2, 7), (3, 7)]);
+        answers.0.insert(MemberId(4), abstaining.clone());
+        assert!(answers.leaders_to_follow(ME).is_ok());
+        answers.0.insert(MemberId(3), abstaining);
+        assert_eq!(answers.leaders_to_follow(ME), Err(Obstacle::NoLeader(GroupId::Meta)));
     }
 
     #[test]

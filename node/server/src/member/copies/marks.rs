@@ -17,7 +17,7 @@ const FORMAT: u32 = 1;
 const FILE_NAME: &str = "marks.json";
 /// Numbers that are kept of a disk's last marks: a member that has missed more of them judges by their count alone.
 const KEPT_NUMBERS: usize = 64;
-/// A repair raises the count by this much, which puts it above every mark that a lost copy of the disk can have had.
+/// A repair raises the count by this much, which also puts it above the marks that only absent members know.
 const COUNTS_OF_A_REPAIR: u64 = 1 << 32;
 
 /// Why the marks cannot be used.
@@ -154,11 +154,12 @@ impl Marks {
         self.change(|record| record.own.add(number, frame))
     }
 
-    /// Gives an older copy a history that contradicts nothing which the others have seen. Blocks.
-    pub fn mark_for_repair(&mut self, number: u64) -> io::Result<()> {
+    /// Gives an older copy a history that contradicts nothing which the others have seen. `seen_count` is the highest count that
+    /// they know. Blocks.
+    pub fn mark_for_repair(&mut self, number: u64, seen_count: u64) -> io::Result<()> {
         self.change(|record| {
             record.own = History {
-                count: record.own.count.saturating_add(COUNTS_OF_A_REPAIR),
+                count: record.own.count.max(seen_count).saturating_add(COUNTS_OF_A_REPAIR),
                 ..History::default()
             };
             record.own.add(number, u64::MAX);
@@ -321,7 +322,8 @@ mod tests {
         }
         assert!(other.is_superseded(MEMBER, disk.own(), seen_at(4, 1)));
 
-        disk.mark_for_repair(4).unwrap();
+        disk.mark_for_repair(4, 5 << 32).unwrap();
+        assert!(!other.is_superseded(MEMBER, disk.own(), seen_at(5 << 32, 1)));
         assert!(!other.is_superseded(MEMBER, disk.own(), seen_at(1, 500)));
         assert!(!other.is_superseded(MEMBER, disk.own(), seen_at(90, 9_000)));
     }

@@ -43,10 +43,10 @@ impl std::fmt::Display for Copied<'_> {
         match self {
             Copied::Superseded { member, address } => write!(
                 out,
-                "this data directory is an older or a second copy of the directory of member {member}, which has \
-                 continued at {address}. Start the member there. If that copy is lost, and a majority of the other \
-                 members is healthy, stop this process, empty its data directory, and start it again to join as a new \
-                 member. Do this for one member at a time"
+                "this data directory is an older or a second copy of the directory of member {member}, whose address is \
+                 {address}. Start the member there; an older copy is repaired only under that address. Otherwise, if a \
+                 majority of the other members is healthy, stop this process, empty its data directory, and start it \
+                 again to join as a new member. Do this for one member at a time"
             ),
             Copied::OtherHistory { member } => write!(
                 out,

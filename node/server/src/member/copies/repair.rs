@@ -8,12 +8,14 @@
 //! The mark that the disk is older stays on it until the end, so a repair that is interrupted begins again.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use futures::future::join_all;
 use kotoba_proto::v1::GetLogEndsRequest;
 use kotoba_state::ids::{GroupId, MemberId};
 use tokio::time::{sleep, timeout};
+use tonic::Code;
 use tracing::info;
 
 use super::log_ends::{Answers, Obstacle};
@@ -23,6 +25,8 @@ const ASK_AGAIN_AFTER: Duration = Duration::from_millis(500);
 
 pub const RESCUE: &str = "Start the members that are down. If the disks are snapshots from different moments, they cannot \
      serve together: stop all members, and rescue the graph with `kotoba backup create --from-disk`";
+const EARLIER_RELEASE: &str = "other members run release 0.4.0 or an earlier one. If a majority of them is healthy, stop \
+     this process, empty its data directory, and start it again to join as a new member";
 const CATCHING_UP: &str = "its disk is an older copy. It catches up from the other members by itself, and does not vote \
      until then";
 
@@ -35,8 +39,16 @@ impl Watcher {
     /// Returns when the member votes again. The error is the reason to refuse the disk.
     pub(super) async fn repair(&self) -> Result<(), String> {
         let mut addresses = self.others();
-        let targets = self.wait_for_leaders(&mut addresses).await?;
-        self.change_marks(|marks| marks.mark_for_repair(rand::random())).await?;
+        let answers = self.wait_for_leaders(&mut addresses).await?;
+        let own_groups = answers.leaders().into_iter().filter(|(_, end)| end.includes_caller);
+        let targets = own_groups.map(|(group, end)| (group, end.last_log_index)).collect();
+        let seen_count = answers
+            .0
+            .values()
+            .map(|answer| answer.start_of_caller)
+            .fold(0, u64::max);
+        self.change_marks(move |marks| marks.mark_for_repair(rand::random(), seen_count))
+            .await?;
         let start = self.process.with_marks(|marks| marks.own().count).await;
         self.running.groups.log_positions().set_start(start);
         self.process.hearing.forget_matches();
@@ -49,7 +61,7 @@ impl Watcher {
         Ok(())
     }
 
-    async fn wait_for_leaders(&self, addresses: &mut Addresses) -> Result<Targets, String> {
+    async fn wait_for_leaders(&self, addresses: &mut Addresses) -> Result<Answers, String> {
         let me = self.running.me;
         loop {
             let answers = self.ask_others(addresses).await;
@@ -60,14 +72,16 @@ impl Watcher {
             let obstacle = match answers.leaders_to_follow(me) {
                 Ok(leaders) => {
                     self.running.groups.abstain(&leaders);
-                    let own = answers.leaders().into_iter().filter(|(_, end)| end.includes_caller);
-                    return Ok(own.map(|(group, end)| (group, end.last_log_index)).collect());
+                    return Ok(answers);
                 }
-                Err(Obstacle::NoLeader(GroupId::Meta)) => "the other members have no majority".to_owned(),
-                Err(Obstacle::NoLeader(GroupId::Partition(id))) => format!("partition {id} has no leader without it"),
-                Err(Obstacle::Voter(member)) => format!("member {member} does not answer"),
+                Err(_) if self.has_met_earlier_release.load(Ordering::Relaxed) => EARLIER_RELEASE.to_owned(),
+                Err(Obstacle::NoLeader(GroupId::Meta)) => format!("the other members have no majority. {RESCUE}"),
+                Err(Obstacle::NoLeader(GroupId::Partition(id))) => {
+                    format!("partition {id} has no leader without it. {RESCUE}")
+                }
+                Err(Obstacle::Voter(member)) => format!("member {member} does not answer. Start that member"),
             };
-            let text = format!("its disk is an older copy, which cannot be repaired while {obstacle}. {RESCUE}");
+            let text = format!("its disk is an older copy, which cannot be repaired while {obstacle}");
             self.process.fitness.set_copied_disk(Some(text));
             sleep(ASK_AGAIN_AFTER).await;
         }
@@ -97,13 +111,19 @@ impl Watcher {
 
     /// Does not return if the member was removed from its cluster.
     async fn ask_others(&self, addresses: &mut Addresses) -> Answers {
+        self.has_met_earlier_release.store(false, Ordering::Relaxed);
         let asked = addresses.iter().map(|(member, address)| async move {
             let request = GetLogEndsRequest {
                 envelope: self.running.peers.envelope(*member),
             };
             let mut client = self.client_of(*member, address)?;
-            let answer = timeout(ANSWER_WITHIN, client.get_log_ends(request)).await;
-            Some((*member, answer.ok()?.ok()?.into_inner()))
+            let answer = timeout(ANSWER_WITHIN, client.get_log_ends(request)).await.ok()?;
+            // A member with access control refuses a call that it does not know.
+            let codes = [Code::Unimplemented, Code::PermissionDenied];
+            if answer.as_ref().is_err_and(|status| codes.contains(&status.code())) {
+                self.has_met_earlier_release.store(true, Ordering::Relaxed);
+            }
+            Some((*member, answer.ok()?.into_inner()))
         });
         let answers = Answers(join_all(asked).await.into_iter().flatten().collect());
         if answers.0.values().any(|answer| answer.caller_is_removed) {

@@ -3,10 +3,10 @@
 //! It counts only time in which it has run itself. A process that was paused therefore does not blame its disk or its network.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use futures::future::join_all;
-use kotoba_cluster::catalogue::driver::SLOW_SYNC;
 use kotoba_raft::Group;
 use tokio::time::{Instant, sleep, timeout};
 use tracing::{error, info};
@@ -15,7 +15,7 @@ use super::{Impairment, WORD_HOLDS_FOR};
 use crate::member::Process;
 use crate::member::copies::Copied;
 use crate::member::leadership_transfer::successors;
-use crate::member::runtime::MemberRuntime;
+use crate::member::runtime::{CHECK_THE_DISK, MemberRuntime};
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// A look that comes this late shows that the process was paused.
@@ -24,6 +24,8 @@ const PAUSED_AFTER: Duration = Duration::from_secs(2);
 const PROBE_AFTER: Duration = Duration::from_secs(1);
 /// Beyond [`PROBE_AFTER`], this leaves time for two elections.
 const ISOLATED_AFTER: Duration = Duration::from_secs(4);
+/// A sync of the log that takes this long is slow.
+const SLOW_SYNC: Duration = Duration::from_secs(1);
 const STALLED_AFTER: Duration = Duration::from_secs(3);
 /// A stall ends when no sync has been slow for this long. Otherwise a slow disk would get its leaders back after each sync.
 const STALL_ENDS_AFTER: Duration = Duration::from_secs(5);
@@ -41,9 +43,10 @@ pub async fn watch(process: Arc<Process>, running: Arc<MemberRuntime>) {
         running: &running,
         awake_since: now,
         serving_since: None,
-        last_slow_sync: now,
+        last_slow_sync: None,
+        last_lack_of_space: now,
         last_ready: now,
-        is_stalled: false,
+        stalled_since: None,
     };
     let work = async {
         tokio::join!(
@@ -61,9 +64,10 @@ struct Watchdog<'a> {
     /// The end of the last pause of the process.
     awake_since: Instant,
     serving_since: Option<Instant>,
-    last_slow_sync: Instant,
+    last_slow_sync: Option<Instant>,
+    last_lack_of_space: Instant,
     last_ready: Instant,
-    is_stalled: bool,
+    stalled_since: Option<Instant>,
 }
 
 impl Watchdog<'_> {
@@ -86,13 +90,19 @@ impl Watchdog<'_> {
     }
 
     fn look_at_disk(&mut self) {
-        let busy_for = self.running.groups.log_busy_for();
-        if busy_for >= SLOW_SYNC {
-            self.last_slow_sync = Instant::now();
+        // A write that waits for room does not hang. The health reports the full disk, and reads continue.
+        if self.running.space.reading().is_short() {
+            self.last_lack_of_space = Instant::now();
         }
-        let hangs_for = busy_for.min(self.awake_since.elapsed());
-        let is_still_slow = self.is_stalled && self.last_slow_sync.elapsed() < STALL_ENDS_AFTER;
-        self.is_stalled = hangs_for >= STALLED_AFTER || is_still_slow;
+        let counts_since = self.awake_since.max(self.last_lack_of_space);
+        let hangs_for = self.running.groups.log_busy_for().min(counts_since.elapsed());
+        if hangs_for >= SLOW_SYNC {
+            self.last_slow_sync = Some(Instant::now());
+        }
+        let was_slow_lately = self.last_slow_sync.is_some_and(|at| at.elapsed() < STALL_ENDS_AFTER);
+        self.running.has_slow_disk.store(was_slow_lately, Ordering::Relaxed);
+        let begins_now = (hangs_for >= STALLED_AFTER).then(Instant::now);
+        self.stalled_since = self.stalled_since.filter(|_| was_slow_lately).or(begins_now);
         if self
             .process
             .config
@@ -104,7 +114,7 @@ impl Watchdog<'_> {
                 error = reason,
                 "the disk failed: this process ends, and nothing more is acknowledged"
             );
-            self.process.end_with(reason);
+            self.process.end_with(format!("{reason}; {CHECK_THE_DISK}"));
         }
     }
 
@@ -134,13 +144,14 @@ impl Watchdog<'_> {
     fn publish(&self) {
         let fitness = &self.process.fitness;
         let is_recent = |at: Instant| at.elapsed() < WORD_HOLDS_FOR;
-        let is_relieved = fitness.state().relieved_at.is_some_and(is_recent);
+        let relieved_at = fitness.state().relieved_at;
+        let is_relieved = relieved_at.is_some_and(|at| is_recent(at) && Some(at) >= self.stalled_since);
         let counted_as_silent = fitness.state().counted_as_silent;
         let is_slow = counted_as_silent.is_some_and(|(first, last)| last - first >= SLOW_AFTER && is_recent(last));
         let is_stopping = self.process.cancel.is_cancelled();
         let stopped = self.running.meta.stop_reason().filter(|_| !is_stopping);
         let by_gravity = [
-            self.is_stalled.then_some(Impairment::StalledDisk),
+            self.stalled_since.map(|_| Impairment::StalledDisk),
             stopped.map(Impairment::StoppedCatalogue),
             self.running
                 .peers

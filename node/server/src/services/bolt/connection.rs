@@ -176,7 +176,7 @@ pub async fn serve(
             Some(Err(_)) if is_open => peer.reset(State::Expired),
             // The client reads this as the answer to its next request. If that is its COMMIT, a closed connection alone would leave
             // the outcome unknown.
-            None if is_open => peer.fail(&leaving::stopping(), State::Dismissed),
+            None if peer.is_in_transaction() => peer.fail(&leaving::stopping(), State::Dismissed),
             Some(Err(_)) | None => peer.state = State::Closed,
         }
         if inbox.is_empty() || peer.state.has_ended() || peer.out.is_full() {

@@ -3,6 +3,7 @@
 //! After `DatabaseUnavailable`, a driver drops the address and repeats the transaction. A driver behind a load balancer has only
 //! one address, so its connection is closed too.
 
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use kotoba_gateway::cypher::{Failure, code};
@@ -13,6 +14,7 @@ use tokio_util::sync::CancellationToken;
 use crate::member::Process;
 use crate::member::fitness::Impairment;
 
+const STOPPING: &str = "this member is shutting down";
 /// Transactions that are open when the member stops get this long to end.
 pub const TRANSACTIONS_END_WITHIN: Duration = Duration::from_secs(5);
 
@@ -42,8 +44,7 @@ pub fn receive_timeout(process: &Process) -> Duration {
 /// The reasons for which one connection has to end.
 pub struct Leaving {
     stop: CancellationToken,
-    /// The end of the time for an open transaction, once the connection has seen that the member stops.
-    stop_deadline: Option<Instant>,
+    stopped_at: Arc<OnceLock<Instant>>,
     refusal: watch::Receiver<Option<Impairment>>,
 }
 
@@ -51,7 +52,7 @@ impl Leaving {
     pub fn new(process: &Process) -> Self {
         Leaving {
             stop: process.clients_cancel.clone(),
-            stop_deadline: None,
+            stopped_at: process.clients_cancelled_at.clone(),
             refusal: process.fitness.watch_refusal(),
         }
     }
@@ -72,23 +73,21 @@ impl Leaving {
     }
 
     /// Completes when the member stops, and the open transaction has had its time.
-    pub async fn ends_transaction(&mut self) {
+    pub async fn ends_transaction(&self) {
         self.stop.cancelled().await;
-        let deadline = self
-            .stop_deadline
-            .get_or_insert_with(|| Instant::now() + TRANSACTIONS_END_WITHIN);
-        sleep_until(*deadline).await;
+        sleep_until(*self.stopped_at.get_or_init(Instant::now) + TRANSACTIONS_END_WITHIN).await;
     }
 
-    /// Refuses a new transaction. An isolated member lets it begin, because some statements need no majority.
+    /// Refuses a new transaction if the member stops or cannot work.
     pub fn check_new_transaction(&self, needs_majority: bool) -> Result<(), Failure> {
         if self.stop.is_cancelled() {
             return Err(stopping());
         }
-        match &*self.refusal.borrow() {
-            Some(impairment) if needs_majority && *impairment != Impairment::Isolated => Err(impaired(impairment)),
-            Some(_) | None => Ok(()),
-        }
+        let refusal = self.refusal.borrow();
+        refusal
+            .as_ref()
+            .filter(|_| needs_majority)
+            .map_or(Ok(()), refuse_transaction)
     }
 
     /// Returns the failure that sends the client away, if this member is the likely cause of the given one.
@@ -96,18 +95,30 @@ impl Leaving {
         if ![code::OUTDATED, code::UNAVAILABLE].contains(&failure.code) {
             return None;
         }
-        let impaired = self.refusal.borrow().as_ref().map(impaired);
-        impaired.or_else(|| self.stop.is_cancelled().then(stopping))
+        let cause = match &*self.refusal.borrow() {
+            Some(impairment) => impairment.refusal(),
+            None if self.stop.is_cancelled() => STOPPING.to_owned(),
+            None => return None,
+        };
+        // The failure may say that a command could still take effect.
+        let message = if failure.message.contains(&cause) {
+            failure.message.clone()
+        } else {
+            format!("{cause} ({})", failure.message)
+        };
+        Some(Failure::new(code::UNAVAILABLE, message))
     }
 }
 
 pub fn stopping() -> Failure {
-    Failure::new(
-        code::UNAVAILABLE,
-        "this member is shutting down, and the transaction was not applied: run it again at another member",
-    )
+    let message = format!("{STOPPING}, and the transaction was not applied: run it again at another member");
+    Failure::new(code::UNAVAILABLE, message)
 }
 
-fn impaired(impairment: &Impairment) -> Failure {
-    Failure::new(code::UNAVAILABLE, format!("this member cannot work: {impairment}"))
+/// An isolated member lets a transaction begin, because some statements need no majority. The others fail at once.
+pub fn refuse_transaction(impairment: &Impairment) -> Result<(), Failure> {
+    if *impairment == Impairment::Isolated {
+        return Ok(());
+    }
+    Err(Failure::new(code::UNAVAILABLE, impairment.refusal()))
 }

@@ -135,8 +135,13 @@ fn servers(driver: &Driver, own: &Own, catalogue: &Catalogue) -> Servers {
     let nearby = list(&|member| member.is_read_replica && member.region() == region).or_else(|| voting_in(region));
     // Drivers ask the routers in this order. One that names no region thus keeps the region of its first router.
     let routers = [true, false].map(|is_near| list(&|member| (member.region() == region) == is_near));
+    let mut routers = Vec::from_iter(routers.into_iter().flatten().flatten());
+    // If the only writer hangs, the JavaScript driver still asks it for the next table unless another router comes first.
+    if let Some(writers) = with_all_leaders.as_ref().filter(|_| !catalogue.has_regions()) {
+        routers.sort_by_key(|router| writers.contains(router));
+    }
     Servers {
-        routers: routers.into_iter().flatten().flatten().collect(),
+        routers,
         readers: nearby
             .filter(|_| driver.reads_nearby)
             .unwrap_or_else(|| at_home.clone()),
@@ -294,6 +299,7 @@ mod tests {
         let servers = ask(&driver, 7687, &three);
         assert_eq!(hosts(&servers.writers), "b");
         assert_eq!(hosts(&servers.readers), "a b c");
+        assert_eq!(hosts(&servers.routers), "a c b");
         assert_eq!(told("graph:7687", 7687, &three), "graph:7687");
 
         three.members.get_mut(&MemberId(2)).unwrap().health = Health::Suspected;

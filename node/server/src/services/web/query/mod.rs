@@ -32,7 +32,7 @@ use super::{TOO_MANY, Web, text};
 use crate::access::Caller;
 use crate::access::table::STATEMENT;
 use crate::services::authorized::refusal_failure;
-use crate::services::bolt::open_session;
+use crate::services::bolt::{open_session, refuse_transaction};
 
 /// The label of its metrics.
 const METHOD: &str = "QueryApi";
@@ -119,6 +119,11 @@ async fn enter(web: &Web, named: &Named, request: &mut Request) -> Result<Entere
     let open = match &named.transaction {
         Some(id) => web.transactions.take(caller.name(), &database, id)?,
         None => {
+            web.process
+                .fitness
+                .refusal()
+                .as_ref()
+                .map_or(Ok(()), refuse_transaction)?;
             let mut session = open_session(&web.process, client)?;
             session.use_database(&database, &caller).await?;
             Open {

@@ -15,7 +15,7 @@ use tokio::time::{sleep, timeout};
 /// The health and the probes tell the truth after this time.
 pub const NOTICED_WITHIN: Duration = Duration::from_secs(30);
 pub const READINESS: &str = "/readyz?in-sync";
-const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 const ASK_AGAIN_AFTER: Duration = Duration::from_secs(2);
 
 /// Returns the status, if the member answers in time, and the body.

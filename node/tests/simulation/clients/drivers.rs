@@ -23,6 +23,8 @@ use crate::model::{ALL_LISTS, DRIVERS, LISTS, Step};
 
 const MAX_WAIT_WITH_ROUTING: Duration = Duration::from_secs(10);
 const MAX_WAIT_BEHIND_SERVICE: Duration = Duration::from_secs(20);
+/// This is the default of the drivers. A paused member still accepts connections, and then lets them wait.
+pub const CONNECTION_TIMEOUT: Duration = Duration::from_secs(30);
 const FIRST_BACKOFF: Duration = Duration::from_secs(1);
 const LONGEST_BACKOFF: Duration = Duration::from_secs(4);
 /// An application computes for up to this time before it commits.

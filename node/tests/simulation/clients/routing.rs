@@ -12,11 +12,8 @@ use kotoba_harness::bolt::{Bolt, ROUTE, map, servers_in};
 use kotoba_simulator::{elapsed, trace};
 use rand::seq::IndexedRandom;
 
-use super::drivers::{Pool, no_server, reset};
+use super::drivers::{CONNECTION_TIMEOUT, Pool, no_server, reset};
 use super::session::integer;
-
-/// This is the default of the drivers.
-const CONNECTION_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub struct RoutingPool {
     dialled: SocketAddr,

@@ -13,15 +13,12 @@ use rand::seq::IteratorRandom;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, interval_at};
 
-use super::drivers::{Pool, no_server, reset};
+use super::drivers::{CONNECTION_TIMEOUT, Pool, no_server, reset};
 use crate::health::{READINESS, probe};
 
 /// The operator gives the readiness probe this period and this threshold.
-const PROBE_EVERY: Duration = Duration::from_secs(5);
+const PROBE_EVERY: Duration = Duration::from_secs(2);
 const FAILURE_THRESHOLD: u32 = 2;
-/// A paused member still accepts connections, and stays in the Service for up to 13 s. No member can spare a client that waits
-/// longer than this for the handshake, as drivers do by default.
-const CONNECTION_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The Bolt addresses of the members that are ready.
 #[derive(Clone)]

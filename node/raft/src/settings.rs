@@ -151,7 +151,8 @@ impl GroupSettings {
             // A restarted leader would campaign at once and without a pre-vote, which disturbs its successor.
             enable_leader_restore: Some(false),
             // Else a leader without a majority keeps renewing the leases of those it still reaches (openraft#2080).
-            quorum_loss_probe_interval: Some(2 * millis(self.election_timeout_max)),
+            // Slow links delay its silence differently for each follower, and an election needs the silences to overlap.
+            quorum_loss_probe_interval: Some(6 * millis(self.election_timeout_max)),
             // A member with an older disk has lost entries that it acknowledged. It does not vote until it has them again.
             allow_log_reversion: Some(true),
             backoff: Some(UNREACHABLE_BACKOFF.to_owned()),

@@ -125,8 +125,9 @@ async fn check(case: Case, gap: Duration) {
     if gap.is_zero() || health.is_ok() {
         let is_whole = serving.len() == order.len() && health.is_ok();
         assert!(is_whole, "the members {serving:?} serve, and the health is {health:?}");
-    } else if serving.is_empty() {
-        let printed = health.unwrap_err();
+    } else if let Err(printed) = health
+        && serving.is_empty()
+    {
         assert!(printed.contains("--from-disk"), "the health names no rescue: {printed}");
     }
 }

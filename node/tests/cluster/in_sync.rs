@@ -9,6 +9,8 @@ use kotoba_harness::simulation::simulate;
 use kotoba_harness::wait::{ensure, until};
 use kotoba_proto::v1::SetLastResortRequest;
 use kotoba_state::ids::MemberId;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
 
 use crate::changes::workload::execute;
 use crate::full_disk::probe;
@@ -75,5 +77,39 @@ fn an_isolated_member_is_ready_only_while_it_is_told_to_be_the_last_resort() {
             cluster.links.heal();
             health_says(&cluster, true, "healthy").await;
         }
+    });
+}
+
+/// Behind a load balancer, these clients would otherwise never reach another member.
+#[test]
+fn an_isolated_member_ends_the_connections_of_the_grpc_and_http_clients_that_it_refuses() {
+    simulate(async {
+        let cluster = Cluster::with(Pace::default(), 3, 1).await;
+        let has_connections = async |count: usize| {
+            let line = format!("\nkotoba_client_connections {count}\n");
+            let metrics = probe(&cluster, 3, "/metrics").await;
+            ensure(metrics.contains(&line), || format!("the metrics lack {line}"))
+        };
+        let client = cluster.impatient_client_of(3, Duration::from_millis(300));
+        until("a write", || async {
+            let written = execute(&client, "CREATE ()", [0, 0]).await;
+            written.map_err(|error| error.to_string())
+        })
+        .await;
+        cluster.links.isolate(MemberId(3));
+        probe_says(&cluster, 3, "it cannot reach a majority").await;
+        until("one open connection", || has_connections(1)).await;
+        execute(&client, "CREATE ()", [0, 0]).await.unwrap_err();
+        until("no open connection", || has_connections(0)).await;
+
+        let body = r#"{"statement": "CREATE ()"}"#;
+        let head = "POST /db/neo4j/query/v2 HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json";
+        let request = format!("{head}\r\ncontent-length: {}\r\n\r\n{body}", body.len());
+        let mut connection = TcpStream::connect(cluster.host(3).addresses.http).await.unwrap();
+        connection.write_all(request.as_bytes()).await.unwrap();
+        let mut answer = String::new();
+        connection.read_to_string(&mut answer).await.unwrap();
+        assert!(answer.contains("DatabaseUnavailable"), "{answer}");
+        assert!(answer.contains("connection: close"), "{answer}");
     });
 }

@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
@@ -26,6 +26,7 @@ pub struct ConnectionHandle {
     /// From then until bytes last came in.
     active_us: AtomicU64,
     is_kept: AtomicBool,
+    will_close: AtomicBool,
     is_closed: AtomicBool,
     task: AtomicWaker,
 }
@@ -41,6 +42,7 @@ impl ConnectionHandle {
             opened: Instant::now(),
             active_us: AtomicU64::new(0),
             is_kept: AtomicBool::new(false),
+            will_close: AtomicBool::new(false),
             is_closed: AtomicBool::new(false),
             task: AtomicWaker::new(),
         }
@@ -90,6 +92,18 @@ impl ConnectionHandle {
     pub fn close(&self) {
         self.is_closed.store(true, Ordering::SeqCst);
         self.task.wake();
+    }
+
+    /// Closes it later. Only the first call has an effect.
+    pub fn close_after(self: &Arc<Self>, delay: Duration) {
+        if self.will_close.swap(true, Ordering::Relaxed) {
+            return;
+        }
+        let connection = self.clone();
+        tokio::spawn(async move {
+            tokio::time::sleep(delay).await;
+            connection.close();
+        });
     }
 
     /// Wakes the task when that changes.

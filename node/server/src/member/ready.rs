@@ -30,10 +30,18 @@ impl Process {
     /// Returns why a load balancer should send no clients here. Unlike [`Self::ready`], this includes impairments.
     pub fn wants_clients(&self) -> Result<(), String> {
         match self.fitness.refusal() {
-            // These members are kept for Eventual reads.
-            Some(Impairment::Isolated) if self.config.is_read_replica || self.fitness.is_last_resort() => self.ready(),
-            Some(impairment) => Err(impairment.refusal()),
-            None => self.ready(),
+            Some(impairment) if self.has_substitute() => Err(impairment.refusal()),
+            Some(_) | None => self.ready(),
+        }
+    }
+
+    /// Returns whether this member cannot work, and its clients are better served by another one. An isolated read replica and
+    /// a last resort are kept for Eventual reads.
+    pub fn has_substitute(&self) -> bool {
+        match self.fitness.refusal() {
+            Some(Impairment::Isolated) => !self.config.is_read_replica && !self.fitness.is_last_resort(),
+            Some(_) => true,
+            None => false,
         }
     }
 }

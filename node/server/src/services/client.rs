@@ -27,19 +27,23 @@ use kotoba_wire::Encoding;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
-use tonic::{Code, Request, Response, Status};
+use tonic::{Code, Extensions, Request, Response, Status};
 
 use super::admitted::{busy, client_of};
 use super::authorized::{caller_of, while_authorized};
 use super::databases::chosen_database;
 use super::joining::{self, Purpose};
 use super::{convert, cypher, events, home_slots, leaving};
+use crate::listen::ConnectionHandle;
 use crate::member::findings;
 use crate::member::runtime::MemberRuntime;
 use crate::member::{NO_MAJORITY, Process, status as cluster_status};
 
 /// A subscriber that has lost its role is let go within this time.
 const JUDGED_EVERY: std::time::Duration = std::time::Duration::from_secs(10);
+
+/// The other calls of a connection get this long to end, after an impaired member has refused one.
+const REFUSED_CONNECTION_LASTS: std::time::Duration = std::time::Duration::from_secs(1);
 
 /// The versions of one answer, stored and as messages.
 const HISTORY_BYTES: usize = 16 << 20;
@@ -68,11 +72,19 @@ impl ClientEndpoint {
     }
 
     /// Sends a client that needs a majority to another member, if this one cannot work.
-    fn check_fitness(&self) -> Result<(), Status> {
-        match self.process.fitness.refusal() {
-            Some(impairment) => Err(status(Kind::NoLeader, impairment.refusal())),
-            None => Ok(()),
+    ///
+    /// A client behind a load balancer reaches another member only on a new connection. Its connection therefore ends, unless
+    /// this member is kept for Eventual reads.
+    fn check_fitness(&self, request: &Extensions) -> Result<(), Status> {
+        let Some(impairment) = self.process.fitness.refusal() else {
+            return Ok(());
+        };
+        if let Some(connection) = request.get::<Arc<ConnectionHandle>>()
+            && self.process.has_substitute()
+        {
+            connection.close_after(REFUSED_CONNECTION_LASTS);
         }
+        Err(status(Kind::NoLeader, impairment.refusal()))
     }
 
     /// What to tell a client that says which slot it asks about and could have asked the leader of it.
@@ -88,7 +100,7 @@ impl ClusterService for ClientEndpoint {
     type SubscribeEventsStream = Streamed<ClusterEvent>;
 
     async fn execute_operation(&self, request: Request<ExecuteOperationRequest>) -> Answer<ExecuteOperationResponse> {
-        self.check_fitness()?;
+        self.check_fitness(request.extensions())?;
         let gateway = self
             .database(request.metadata(), request.extensions(), Actions::WRITING)
             .await?;
@@ -125,7 +137,7 @@ impl ClusterService for ClientEndpoint {
         let default = self.gateway()?;
         let reading = convert::reading(&request).map_err(invalid)?;
         if reading.needs_majority() {
-            self.check_fitness()?;
+            self.check_fitness(&admitted)?;
         }
         let is_plain = request.cursor.is_empty() && request.order_by.is_empty() && !request.count_only;
         let query = match request.query {

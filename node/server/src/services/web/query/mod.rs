@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::{Path, Request, State};
-use axum::http::{StatusCode, header};
+use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodRouter, post};
 use kotoba_gateway::admission::ClientId;
@@ -98,7 +98,14 @@ async fn respond(web: Web, action: Action, named: Named, request: Request) -> Re
 
 pub fn failed(web: &Web, failure: &Failure) -> Response {
     web.metrics.requests.failed_with(METHOD, failure.code.to_owned());
-    answer::of_failure(failure)
+    let mut response = answer::of_failure(failure);
+    // A client behind a load balancer reaches another member only on a new connection.
+    if web.process.has_substitute() {
+        response
+            .headers_mut()
+            .insert(header::CONNECTION, HeaderValue::from_static("close"));
+    }
+    response
 }
 
 /// The caller of a request, and the session that it continues or begins.

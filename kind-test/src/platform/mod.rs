@@ -97,7 +97,7 @@ impl Platform {
         match self.kind {
             Kind::Given => bail!("a node of a given Kubernetes is not stopped"),
             Kind::Docker => kind::pause_node(node).await,
-            Kind::Namespaces => namespaces::node(settings, "stop", node).await,
+            Kind::Namespaces => namespaces::node(settings, &["stop", node]).await,
         }
     }
 
@@ -106,8 +106,19 @@ impl Platform {
         match self.kind {
             Kind::Given => bail!("a node of a given Kubernetes is not started"),
             Kind::Docker => kind::unpause_node(node).await,
-            Kind::Namespaces => namespaces::node(settings, "start", node).await,
+            Kind::Namespaces => namespaces::node(settings, &["start", node]).await,
         }
+    }
+
+    /// Returns whether [`Platform::set_link`] works here.
+    pub fn can_cut_links(&self) -> bool {
+        self.kind == Kind::Namespaces
+    }
+
+    /// Stops or resumes the traffic between a pod of that node and another pod.
+    pub async fn set_link(&self, settings: &Settings, node: &str, [pod, other]: [&str; 2], is_up: bool) -> Result<()> {
+        let action = if is_up { "reunite" } else { "separate" };
+        namespaces::node(settings, &[action, node, pod, other]).await
     }
 
     /// Takes it away, unless it was there before.

@@ -56,10 +56,10 @@ pub async fn load_image(settings: &Settings, archive: &Path) -> Result<()> {
         .map(drop)
 }
 
-/// `stop` or `start` of one node.
-pub async fn node(settings: &Settings, what: &str, node: &str) -> Result<()> {
+/// Runs node.sh, which stops and starts a node, or drops packets of its pods.
+pub async fn node(settings: &Settings, arguments: &[&str]) -> Result<()> {
     Program::new(settings.cluster_script("node.sh"))
-        .args([what, node])
+        .args(arguments)
         .run(NODE_LIMIT)
         .await
         .map(drop)

@@ -353,6 +353,11 @@ pub const ALL: &[Step] = &[
         upgrade::with_all_members_stopped
     ),
     life_step!(
+        "cut-off",
+        "a member that is cut off leaves the Service and holds up a roll; without a majority, all pods stay",
+        life::isolation::cut_off
+    ),
+    life_step!(
         "both-ways",
         "three members become five, three and five again, with the defaults",
         life::maintenance::scale_both_ways

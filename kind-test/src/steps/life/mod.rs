@@ -9,6 +9,7 @@ pub mod daily_work;
 pub mod disasters;
 pub mod founding;
 pub mod import;
+pub mod isolation;
 pub mod logins;
 pub mod long_waits;
 pub mod maintenance;

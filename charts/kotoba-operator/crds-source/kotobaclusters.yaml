@@ -1000,6 +1000,15 @@ spec:
                     minimum: 0.0
                     nullable: true
                     type: integer
+                  receiveTimeoutS:
+                    description: |-
+                      Time after which a driver gives up a member that has fallen silent, in seconds. Default 6 for three or more
+                      members, 10 with regions, and otherwise 120.
+                    format: int64
+                    maximum: 86400.0
+                    minimum: 3.0
+                    nullable: true
+                    type: integer
                   replacementAfterS:
                     description: |-
                       Time after which the replicas of a failed member are reassigned to other members, if enough members remain, in
@@ -1028,6 +1037,13 @@ spec:
                     format: int64
                     maximum: 1048576.0
                     minimum: 1.0
+                    nullable: true
+                    type: integer
+                  stallTimeoutS:
+                    description: Time after which a member ends if a sync of its log hangs, in seconds. Default 120.
+                    format: int64
+                    maximum: 86400.0
+                    minimum: 10.0
                     nullable: true
                     type: integer
                   stateCacheMib:

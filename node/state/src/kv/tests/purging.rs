@@ -16,14 +16,18 @@ fn purge_at(floor: u64, max_versions: u32) -> Purge {
     }
 }
 
-/// Returns the number of commands.
-fn purge_all(partition: &mut Partition, mut purge: Purge) -> usize {
-    let mut commands = 1;
-    while let Answer::Purged { resume: Some(slot) } = partition.apply(Command::Purge(purge.clone())) {
+/// Checks the bound of each command. The newest version of a key goes with its last older one, so it can be one too many.
+fn purge_all(partition: &mut Partition, mut purge: Purge) {
+    loop {
+        let before = keys_of_versions(partition).len();
+        let answer = partition.apply(Command::Purge(purge.clone()));
+        let removed = before - keys_of_versions(partition).len();
+        assert!(removed <= purge.max_versions as usize + 1, "{removed}");
+        let Answer::Purged { resume: Some(slot) } = answer else {
+            return;
+        };
         purge.first_slot = slot;
-        commands += 1;
     }
-    commands
 }
 
 fn keys_of_versions(partition: &Partition) -> Vec<String> {
@@ -55,8 +59,7 @@ fn all_versions_in_the_range_go_in_bounded_steps_and_other_keys_stay() {
         raise_floors(&mut partition, 12);
         let purge = purge_at(12, max_versions);
         assert_eq!(first_slot_to_purge(&partition.store, &purge).unwrap(), Some(1));
-        let commands = purge_all(&mut partition, purge.clone());
-        assert!(commands >= 7 / max_versions as usize, "{commands}");
+        purge_all(&mut partition, purge.clone());
         assert_eq!(keys_of_versions(&partition), KEPT);
         assert_eq!(first_slot_to_purge(&partition.store, &purge).unwrap(), None);
         assert!(!partition.version_floor(12, 100), "the garbage queue is emptied");

@@ -95,7 +95,7 @@ monitoring:
   podMonitor:
     # Scrapes the members of all clusters. The monitors and the rules require the CRDs of the Prometheus Operator.
     enabled: false
-    interval: 15s
+    interval: 30s
   serviceMonitor:
     # Scrapes the operator.
     enabled: false

@@ -452,7 +452,7 @@ mod tests {
 
     #[test]
     fn a_process_that_takes_no_part_says_why() {
-        let refused = Refused::from([(2, "it is a copy".to_owned())]);
+        let refused = Refused::from([(2, "takes no part: it is a copy".to_owned())]);
         let findings = findings(vec![member(2, "b:1", MemberHealth::Suspected)], &refused);
         assert_eq!(findings[0], "member 2 at b:1 takes no part: it is a copy");
     }

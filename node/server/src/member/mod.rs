@@ -211,16 +211,16 @@ impl Process {
         if let Some(reason) = copies::why_from_elsewhere(assignment.member, others, &self.config.peer_advertise) {
             self.refuse(reason);
         }
-        if self.with_marks(|marks| marks.has_other_history()).await {
-            let member = assignment.member;
-            self.refuse(copies::Copied::OtherHistory { member }.to_string());
-        }
-        if self.refused.get().is_some() {
-            return Ok(());
-        }
         // A start that stopped halfway would keep the stores open, and no later start could open them.
         let process = self.clone();
         let started = run_to_completion(async move {
+            if process.with_marks(|marks| marks.has_other_history()).await {
+                let member = assignment.member;
+                process.refuse(copies::Copied::OtherHistory { member }.to_string());
+            }
+            if process.refused.get().is_some() {
+                return None;
+            }
             let start = || async {
                 let runtime = MemberRuntime::start(process.clone(), assignment).await?;
                 Ok::<OpaqueRuntime, StartError>(Box::new(move || runtime.clone()))

@@ -29,7 +29,7 @@ use tracing::debug;
 
 pub use self::connection::Accepted;
 use self::connection::LOGIN_WITHIN;
-pub use self::leaving::{TRANSACTIONS_END_WITHIN, refuse_transaction};
+pub use self::leaving::{Leaving, TRANSACTIONS_END_WITHIN, refuse_transaction};
 pub use self::websocket::Upgrade;
 use crate::access::Authorizer;
 use crate::listen::{self, Connection};

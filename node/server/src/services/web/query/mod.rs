@@ -32,7 +32,7 @@ use super::{TOO_MANY, Web, text};
 use crate::access::Caller;
 use crate::access::table::STATEMENT;
 use crate::services::authorized::refusal_failure;
-use crate::services::bolt::{open_session, refuse_transaction};
+use crate::services::bolt::{Leaving, open_session, refuse_transaction};
 
 /// The label of its metrics.
 const METHOD: &str = "QueryApi";
@@ -97,6 +97,8 @@ async fn respond(web: Web, action: Action, named: Named, request: Request) -> Re
 }
 
 pub fn failed(web: &Web, failure: &Failure) -> Response {
+    let own_failure = Leaving::new(&web.process).instead_of(failure);
+    let failure = own_failure.as_ref().unwrap_or(failure);
     web.metrics.requests.failed_with(METHOD, failure.code.to_owned());
     let mut response = answer::of_failure(failure);
     // A client behind a load balancer reaches another member only on a new connection.

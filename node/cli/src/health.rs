@@ -27,7 +27,7 @@ pub(super) async fn run(
     client: &ClientArgs,
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
-    let (cluster, status) = crate::majority::status(client).await?;
+    let (cluster, status) = crate::majority::member(client).await?;
     let mut health = cluster.check_health().await?;
     if health.is_healthy {
         let others = status

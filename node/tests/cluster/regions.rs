@@ -83,8 +83,10 @@ fn without_two_regions_only_eventual_reads_within_their_bound_are_served() {
     simulate(async {
         let mut cluster = ordered(&["eu", "us", "ap"]).await;
         Bolt::connect(cluster.bolt(1)).query("CREATE (:Item), (:Item)");
-        let mut bolt = Bolt::connect(cluster.bolt(3));
-        let mut count = |max_staleness_ms: i64| {
+        let survivor = cluster.bolt(3);
+        // An isolated member closes the connection of a statement that it cannot serve.
+        let count = |max_staleness_ms: i64| {
+            let mut bolt = Bolt::connect(survivor);
             let metadata = map([
                 ("kotoba.consistency", "eventual".into()),
                 ("kotoba.max_staleness_ms", max_staleness_ms.into()),

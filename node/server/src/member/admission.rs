@@ -168,12 +168,21 @@ fn told(full: &BTreeSet<MemberId>, me: MemberId, mine: Reading) -> String {
 
 /// Looks at the disk until cancelled; while it is short, hands over what is led here.
 pub async fn watch(running: Arc<MemberRuntime>, space: Arc<Space>, interval: Duration, cancel: CancellationToken) {
+    let mut peak_bytes = 0;
     while cancel.run_until_cancelled(tokio::time::sleep(interval)).await.is_some() {
         let (looking, groups) = (space.clone(), running.groups.clone());
-        let look = move || looking.look(groups.unwritten_bytes(), groups.reusable_bytes());
-        let Ok(reading) = tokio::task::spawn_blocking(look).await else {
+        let look = move || {
+            // Much of the space around the data is fragmented. Only what removed data have left is sure to take new data.
+            let file_bytes = groups.data_bytes();
+            let used_bytes = file_bytes.saturating_sub(groups.reusable_bytes());
+            let peak_bytes = used_bytes.max(peak_bytes).min(file_bytes);
+            let reading = looking.look(groups.unwritten_bytes(), peak_bytes - used_bytes);
+            (reading, peak_bytes)
+        };
+        let Ok((reading, new_peak_bytes)) = tokio::task::spawn_blocking(look).await else {
             return;
         };
+        peak_bytes = new_peak_bytes;
         if reading.is_short() {
             transfer_leadership(&running, &running.short.with(running.me, reading.is_short())).await;
         }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use kotoba_harness::bolt::{Bolt, map};
+use kotoba_harness::bolt::{Bolt, PULL, RUN, map, rows_text};
 use kotoba_harness::cluster::{Cluster, PARTITIONS};
 use kotoba_harness::command::{health_says, outcome_of};
 use kotoba_harness::settings::Pace;
@@ -92,8 +92,9 @@ fn without_two_regions_only_eventual_reads_within_their_bound_are_served() {
                 ("kotoba.max_staleness_ms", max_staleness_ms.into()),
             ]);
             let extra = map([("tx_metadata", metadata)]);
-            bolt.query_with("MATCH (n:Item) RETURN count(n)", extra)
-                .map(|(rows, _)| rows)
+            bolt.try_ask(RUN, &["MATCH (n:Item) RETURN count(n)".into(), map([]), extra])?;
+            let pulled = bolt.try_ask(PULL, &[map([("n", (-1).into())])]);
+            pulled.map(|(rows, _)| rows_text(&rows))
         };
         assert_eq!(count(10_000).unwrap(), "2");
         cluster.crash_all(&[1, 2]).await;
@@ -102,7 +103,7 @@ fn without_two_regions_only_eventual_reads_within_their_bound_are_served() {
             std::future::ready(count(300).err().ok_or("it succeeds"))
         })
         .await;
-        assert!(failure.message.contains("no leader of the meta group"), "{failure:?}");
+        assert!(failure.message.contains("cannot reach a majority"), "{failure:?}");
         assert_eq!(count(600_000).unwrap(), "2");
     });
 }

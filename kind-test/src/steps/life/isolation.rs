@@ -99,8 +99,18 @@ async fn all_stay(trial: &Trial, before: &PodsByName) -> Result<()> {
     let resource = trial.resource();
     let all = Vec::from_iter(before.keys().map(String::as_str));
     expect(&resource, ("Available", "False", "NoQuorum"), &[]).await?;
-    wait_for_another_look(&resource).await?;
-    wait_for_ready_pods(trial, &all).await?;
+    // The pods are still ready at first, because their probes have not failed often enough yet.
+    let lost_at = Instant::now();
+    until(
+        "pods that are ready although the probes have had time",
+        LIMIT,
+        || async {
+            wait_for_ready_pods(trial, &all).await?;
+            let is_early = lost_at.elapsed() < REPORTED_WITHIN;
+            Ok(when_none(is_early.then(|| "the probes may still fail".to_owned())))
+        },
+    )
+    .await?;
     expect_no_restart(trial, before, &all).await
 }
 

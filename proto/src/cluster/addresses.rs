@@ -76,6 +76,7 @@ pub(crate) struct Member {
     channel: OnceLock<CallChannel>,
     /// No member listened there when it was last looked; while this is set, a task looks again.
     is_passed_over: AtomicBool,
+    has_answered: AtomicBool,
     pulse: Arc<Pulse>,
 }
 
@@ -87,21 +88,41 @@ impl Member {
             credentials: credentials.clone(),
             channel: OnceLock::new(),
             is_passed_over: AtomicBool::new(false),
+            has_answered: AtomicBool::new(false),
             pulse: Arc::default(),
         })
     }
 
     /// Must be called inside a tokio runtime: the first call spawns the connection's task.
-    fn connection(&self, slot: Option<u16>, routes: &Arc<Routes>) -> Routed {
+    fn channel(&self) -> CallChannel {
         let connect = || {
             self.credentials
                 .shared_channel(&self.address)
                 .expect("the address was checked")
         };
+        self.channel.get_or_init(connect).clone()
+    }
+
+    fn connection(&self, slot: Option<u16>, routes: &Arc<Routes>) -> Routed {
         Routed {
-            channel: self.channel.get_or_init(connect).clone(),
+            channel: self.channel(),
             slot,
             routes: Arc::clone(routes),
+        }
+    }
+
+    /// Asks a member that has never answered whether it does. Returns false if it stays silent.
+    pub(crate) async fn answers_at_all(self: &Arc<Self>) -> bool {
+        if self.has_answered.load(Ordering::Relaxed) {
+            return true;
+        }
+        tokio::select! {
+            biased;
+            asked = ask_for_health(self.channel()) => {
+                self.has_answered.store(asked == Asked::Answered, Ordering::Relaxed);
+                true
+            }
+            () = self.falls_silent() => false,
         }
     }
 

@@ -61,6 +61,12 @@ where
     let mut leader = slot.and_then(|slot| addresses.leader(slot));
     loop {
         let member = leader.take().unwrap_or_else(|| retry.choose(addresses));
+        // A statement cannot be repeated, so it is not sent to a member that hangs from the start.
+        let has_choice = addresses.others_than(std::slice::from_ref(&member.address));
+        if repeat == Repeat::Never && has_choice && !member.answers_at_all().await {
+            retry.decide(addresses, &member.address, unsent(&member), Instant::now())?;
+            continue;
+        }
         let this = retry.attempt(Instant::now());
         let answer = attempt(addresses.connection(&member, slot), this);
         let answer = tokio::time::timeout(this.left, unless_silent(addresses, &member, answer)).await;
@@ -97,6 +103,16 @@ async fn unless_silent<T>(
         biased;
         answer = answer => answer,
         () = falls_silent => Err(Status::unavailable("the member has stopped answering")),
+    }
+}
+
+fn unsent(member: &Member) -> Failure {
+    Failure {
+        error: ClusterError::NetworkError {
+            address: member.address.clone(),
+            reason: "the member does not answer".to_owned(),
+        },
+        nothing_applied: true,
     }
 }
 

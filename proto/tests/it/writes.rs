@@ -7,7 +7,7 @@ use kotoba_proto::v1::{CreateEdge, CreateNode, NodeRef, Operation};
 use kotoba_proto::{ClusterError, RequestNumber};
 use tonic::Code;
 
-use crate::fake::{Answer, Fake, client, hanging_up, refusing_address};
+use crate::fake::{Answer, Fake, client, hanging, hanging_up, refusing_address};
 
 const AMPLE_MS: u64 = 10_000;
 
@@ -122,6 +122,15 @@ async fn a_refused_connection_proves_nothing_was_sent_and_the_next_member_is_ask
         cluster.execute_operation(create()).await.unwrap();
     }
     assert_eq!(healthy.calls(), 4);
+}
+
+#[tokio::test]
+async fn a_statement_is_not_sent_to_a_member_that_hangs_from_the_start() {
+    let (_listener, silent) = hanging().await;
+    let healthy = Fake::start([]).await;
+    let cluster = client(&[&silent, &healthy.address], AMPLE_MS);
+    cluster.run("CREATE ()", Default::default()).await.unwrap();
+    assert_eq!(healthy.calls(), 1);
 }
 
 #[tokio::test]

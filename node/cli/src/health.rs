@@ -80,8 +80,10 @@ fn text(health: &CheckHealthResponse) -> String {
     if health.is_healthy {
         lines.insert(0, "healthy\n".to_owned());
     }
-    if health.failed_nodes_count > 0 {
-        lines.insert(0, format!("{} members failed\n", health.failed_nodes_count));
+    match health.failed_nodes_count {
+        0 => {}
+        1 => lines.insert(0, "1 member failed\n".to_owned()),
+        count => lines.insert(0, format!("{count} members failed\n")),
     }
     lines.concat()
 }
@@ -115,7 +117,7 @@ mod tests {
         };
         assert_eq!(
             shown(&health),
-            ("1 members failed\n- member 2 is down: start it\n".to_owned(), false)
+            ("1 member failed\n- member 2 is down: start it\n".to_owned(), false)
         );
     }
 }

@@ -51,7 +51,11 @@ fn print(status: &GetStatusResponse, partitions: bool, output: &mut Output<impl 
     }
     output.either(&Value::Null, &table::pairs(summary(status)))?;
     let brief = |one| member::record(one, status).only(&OF_A_MEMBER);
-    section("Members", status.members.iter().map(brief), output)?;
+    let title = match status.linearizable {
+        true => "Members",
+        false => "Members, as last known; `kotoba health` asks each of them",
+    };
+    section(title, status.members.iter().map(brief), output)?;
     let read_replicas = status.read_replicas.iter().flat_map(|replica| &replica.member);
     section("Read replicas", read_replicas.map(brief), output)?;
     if status.regions.iter().any(|region| region.position > 0) {

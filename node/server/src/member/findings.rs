@@ -22,6 +22,8 @@ use crate::disk_space::Mib;
 /// A process that takes no part in its cluster, but says why, does so by then.
 const REASON_WITHIN: Duration = Duration::from_secs(1);
 
+const UNANSWERED: &str = "does not answer: is its process running, and its network up?";
+
 /// Why silent members take no part or cannot work, by their ids, where their processes say so.
 type Refused = BTreeMap<u64, String>;
 
@@ -51,7 +53,11 @@ async fn ask_silent(status: &GetStatusResponse, process: &Process) -> Refused {
         let channel = lazy_channel(&process.connector, &member.peer_address, REASON_WITHIN).ok()?;
         let mut process = AdminServiceClient::new(channel);
         let answer = tokio::time::timeout(REASON_WITHIN, process.who_am_i(WhoAmIRequest {})).await;
-        let answer = answer.ok()?.ok()?.into_inner();
+        let Ok(Ok(answer)) = answer else {
+            let is_news = !is_silent(member) && member.id != status.member_id;
+            return is_news.then(|| (member.id, UNANSWERED.to_owned()));
+        };
+        let answer = answer.into_inner();
         let is_member = answer.member_id == member.id && answer.cluster_id == status.cluster_id;
         let reason = match (answer.refused.as_str(), answer.impairment.as_str()) {
             ("", "") => return None,
@@ -246,8 +252,8 @@ fn of_lagging_replicas(status: &GetStatusResponse, member: &MemberStatus) -> Opt
     let partitions = if count == 1 { "partition" } else { "partitions" };
     (count > 0).then(|| {
         format!(
-            "member {id} at {peer_address} is not in sync in {count} {partitions}: it catches up by itself; if that does \
-             not end, check its log, its disk and its links to the other members"
+            "member {id} at {peer_address} is not in sync in {count} {partitions}: if it does not catch up \
+             soon, check its log, its disk and its links to the other members"
         )
     })
 }

@@ -23,7 +23,7 @@ use super::{ANSWER_WITHIN, Copied, Watcher};
 
 const ASK_AGAIN_AFTER: Duration = Duration::from_millis(500);
 
-pub const RESCUE: &str = "Start the members that are down. If the disks are snapshots from different moments, they cannot \
+pub const RESCUE: &str = "If members are down, start them. If the disks are snapshots from different moments, they cannot \
      serve together: stop all members, and rescue the graph with `kotoba backup create --from-disk`";
 const EARLIER_RELEASE: &str = "other members run release 0.4.0 or an earlier one. If a majority of them is healthy, stop \
      this process, empty its data directory, and start it again to join as a new member";

@@ -98,6 +98,242 @@ spec:
                           minLength: 1
                           nullable: true
                           type: string
+                        job:
+                          description: Options for the pod that fetches the keys. By default, it requests 10m of CPU and 32Mi of memory.
+                          nullable: true
+                          properties:
+                            deadlineHours:
+                              description: Number of hours after which a run is stopped and counts as failed. Default 24.
+                              format: int32
+                              maximum: 720.0
+                              minimum: 1.0
+                              nullable: true
+                              type: integer
+                            env:
+                              additionalProperties:
+                                type: string
+                              description: Environment variables of the pod, such as HTTPS_PROXY. The operator's own variables take precedence.
+                              maxProperties: 64
+                              type: object
+                            metadata:
+                              description: Labels and annotations of the pod.
+                              properties:
+                                annotations:
+                                  additionalProperties:
+                                    type: string
+                                  description: Annotations that are added to the object. The operator's own annotations take precedence.
+                                  maxProperties: 64
+                                  type: object
+                                labels:
+                                  additionalProperties:
+                                    type: string
+                                  description: Labels that are added to the object. The operator's own labels take precedence.
+                                  maxProperties: 64
+                                  type: object
+                              type: object
+                            nodeAffinity:
+                              description: 'The node affinity of the pod. Default: the one in the cluster''s podTemplate.'
+                              nullable: true
+                              properties:
+                                preferredDuringSchedulingIgnoredDuringExecution:
+                                  description: The scheduler will prefer to schedule pods to nodes that satisfy the affinity expressions specified by this field, but it may choose a node that violates one or more of the expressions. The node that is most preferred is the one with the greatest sum of weights, i.e. for each node that meets all of the scheduling requirements (resource request, requiredDuringScheduling affinity expressions, etc.), compute a sum by iterating through the elements of this field and adding "weight" to the sum if the node matches the corresponding matchExpressions; the node(s) with the highest sum are the most preferred.
+                                  items:
+                                    description: An empty preferred scheduling term matches all objects with implicit weight 0 (i.e. it's a no-op). A null preferred scheduling term matches no objects (i.e. is also a no-op).
+                                    properties:
+                                      preference:
+                                        description: A node selector term, associated with the corresponding weight.
+                                        properties:
+                                          matchExpressions:
+                                            description: A list of node selector requirements by node's labels.
+                                            items:
+                                              description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                              properties:
+                                                key:
+                                                  description: The label key that the selector applies to.
+                                                  type: string
+                                                operator:
+                                                  description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                  type: string
+                                                values:
+                                                  description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                                  items:
+                                                    type: string
+                                                  type: array
+                                              required:
+                                              - key
+                                              - operator
+                                              type: object
+                                            type: array
+                                          matchFields:
+                                            description: A list of node selector requirements by node's fields.
+                                            items:
+                                              description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                              properties:
+                                                key:
+                                                  description: The label key that the selector applies to.
+                                                  type: string
+                                                operator:
+                                                  description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                  type: string
+                                                values:
+                                                  description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                                  items:
+                                                    type: string
+                                                  type: array
+                                              required:
+                                              - key
+                                              - operator
+                                              type: object
+                                            type: array
+                                        type: object
+                                      weight:
+                                        description: Weight associated with matching the corresponding nodeSelectorTerm, in the range 1-100.
+                                        format: int32
+                                        type: integer
+                                    required:
+                                    - preference
+                                    - weight
+                                    type: object
+                                  type: array
+                                requiredDuringSchedulingIgnoredDuringExecution:
+                                  description: If the affinity requirements specified by this field are not met at scheduling time, the pod will not be scheduled onto the node. If the affinity requirements specified by this field cease to be met at some point during pod execution (e.g. due to an update), the system may or may not try to eventually evict the pod from its node.
+                                  properties:
+                                    nodeSelectorTerms:
+                                      description: Required. A list of node selector terms. The terms are ORed.
+                                      items:
+                                        description: A null or empty node selector term matches no objects. The requirements of them are ANDed. The TopologySelectorTerm type implements a subset of the NodeSelectorTerm.
+                                        properties:
+                                          matchExpressions:
+                                            description: A list of node selector requirements by node's labels.
+                                            items:
+                                              description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                              properties:
+                                                key:
+                                                  description: The label key that the selector applies to.
+                                                  type: string
+                                                operator:
+                                                  description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                  type: string
+                                                values:
+                                                  description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                                  items:
+                                                    type: string
+                                                  type: array
+                                              required:
+                                              - key
+                                              - operator
+                                              type: object
+                                            type: array
+                                          matchFields:
+                                            description: A list of node selector requirements by node's fields.
+                                            items:
+                                              description: A node selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
+                                              properties:
+                                                key:
+                                                  description: The label key that the selector applies to.
+                                                  type: string
+                                                operator:
+                                                  description: Represents a key's relationship to a set of values. Valid operators are In, NotIn, Exists, DoesNotExist. Gt, and Lt.
+                                                  type: string
+                                                values:
+                                                  description: An array of string values. If the operator is In or NotIn, the values array must be non-empty. If the operator is Exists or DoesNotExist, the values array must be empty. If the operator is Gt or Lt, the values array must have a single element, which will be interpreted as an integer. This array is replaced during a strategic merge patch.
+                                                  items:
+                                                    type: string
+                                                  type: array
+                                              required:
+                                              - key
+                                              - operator
+                                              type: object
+                                            type: array
+                                        type: object
+                                      type: array
+                                  required:
+                                  - nodeSelectorTerms
+                                  type: object
+                              type: object
+                            nodeSelector:
+                              additionalProperties:
+                                type: string
+                              description: 'The labels that the pod''s Kubernetes node must have. Default: those for the members.'
+                              nullable: true
+                              type: object
+                            priorityClassName:
+                              description: 'The priority class of the pod. Default: that of the members.'
+                              maxLength: 253
+                              nullable: true
+                              type: string
+                            resources:
+                              description: |-
+                                CPU and memory of the pod. By default, it requests 100m of CPU and 256Mi of memory, and a drill gets the
+                                resources of a member.
+                              nullable: true
+                              properties:
+                                claims:
+                                  description: |-
+                                    Claims lists the names of resources, defined in spec.resourceClaims, that are used by this container.
+
+                                    This field depends on the DynamicResourceAllocation feature gate.
+
+                                    This field is immutable. It can only be set for containers.
+                                  items:
+                                    description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                                    properties:
+                                      name:
+                                        description: Name must match the name of one entry in pod.spec.resourceClaims of the Pod where this field is used. It makes that resource available inside a container.
+                                        type: string
+                                      request:
+                                        description: Request is the name chosen for a request in the referenced claim. If empty, everything from the claim is made available, otherwise only the result of this request.
+                                        type: string
+                                    required:
+                                    - name
+                                    type: object
+                                  type: array
+                                limits:
+                                  additionalProperties:
+                                    description: "Quantity is a fixed-point representation of a number. It provides convenient marshaling/unmarshaling in JSON and YAML, in addition to String() and AsInt64() accessors.\n\nThe serialization format is:\n\n``` <quantity>        ::= <signedNumber><suffix>\n\n\t(Note that <suffix> may be empty, from the \"\" case in <decimalSI>.)\n\n<digit>           ::= 0 | 1 | ... | 9 <digits>          ::= <digit> | <digit><digits> <number>          ::= <digits> | <digits>.<digits> | <digits>. | .<digits> <sign>            ::= \"+\" | \"-\" <signedNumber>    ::= <number> | <sign><number> <suffix>          ::= <binarySI> | <decimalExponent> | <decimalSI> <binarySI>        ::= Ki | Mi | Gi | Ti | Pi | Ei\n\n\t(International System of units; See: http://physics.nist.gov/cuu/Units/binary.html)\n\n<decimalSI>       ::= m | \"\" | k | M | G | T | P | E\n\n\t(Note that 1024 = 1Ki but 1000 = 1k; I didn't choose the capitalization.)\n\n<decimalExponent> ::= \"e\" <signedNumber> | \"E\" <signedNumber> ```\n\nNo matter which of the three exponent forms is used, no quantity may represent a number greater than 2^63-1 in magnitude, nor may it have more than 3 decimal places. Numbers larger or more precise will be capped or rounded up. (E.g.: 0.1m will rounded up to 1m.) This may be extended in the future if we require larger or smaller quantities.\n\nWhen a Quantity is parsed from a string, it will remember the type of suffix it had, and will use the same type again when it is serialized.\n\nBefore serializing, Quantity will be put in \"canonical form\". This means that Exponent/suffix will be adjusted up or down (with a corresponding increase or decrease in Mantissa) such that:\n\n- No precision is lost - No fractional digits will be emitted - The exponent (or suffix) is as large as possible.\n\nThe sign will be omitted unless the number is negative.\n\nExamples:\n\n- 1.5 will be serialized as \"1500m\" - 1.5Gi will be serialized as \"1536Mi\"\n\nNote that the quantity will NEVER be internally represented by a floating point number. That is the whole point of this exercise.\n\nNon-canonical values will still parse as long as they are well formed, but will be re-emitted in their canonical form. (So always use canonical form, or don't diff.)\n\nThis format is intended to make it difficult to use these numbers without writing some sort of special handling code in the hopes that that will cause implementors to also use a fixed point implementation."
+                                    x-kubernetes-int-or-string: true
+                                  description: 'Limits describes the maximum amount of compute resources allowed. More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/'
+                                  type: object
+                                requests:
+                                  additionalProperties:
+                                    description: "Quantity is a fixed-point representation of a number. It provides convenient marshaling/unmarshaling in JSON and YAML, in addition to String() and AsInt64() accessors.\n\nThe serialization format is:\n\n``` <quantity>        ::= <signedNumber><suffix>\n\n\t(Note that <suffix> may be empty, from the \"\" case in <decimalSI>.)\n\n<digit>           ::= 0 | 1 | ... | 9 <digits>          ::= <digit> | <digit><digits> <number>          ::= <digits> | <digits>.<digits> | <digits>. | .<digits> <sign>            ::= \"+\" | \"-\" <signedNumber>    ::= <number> | <sign><number> <suffix>          ::= <binarySI> | <decimalExponent> | <decimalSI> <binarySI>        ::= Ki | Mi | Gi | Ti | Pi | Ei\n\n\t(International System of units; See: http://physics.nist.gov/cuu/Units/binary.html)\n\n<decimalSI>       ::= m | \"\" | k | M | G | T | P | E\n\n\t(Note that 1024 = 1Ki but 1000 = 1k; I didn't choose the capitalization.)\n\n<decimalExponent> ::= \"e\" <signedNumber> | \"E\" <signedNumber> ```\n\nNo matter which of the three exponent forms is used, no quantity may represent a number greater than 2^63-1 in magnitude, nor may it have more than 3 decimal places. Numbers larger or more precise will be capped or rounded up. (E.g.: 0.1m will rounded up to 1m.) This may be extended in the future if we require larger or smaller quantities.\n\nWhen a Quantity is parsed from a string, it will remember the type of suffix it had, and will use the same type again when it is serialized.\n\nBefore serializing, Quantity will be put in \"canonical form\". This means that Exponent/suffix will be adjusted up or down (with a corresponding increase or decrease in Mantissa) such that:\n\n- No precision is lost - No fractional digits will be emitted - The exponent (or suffix) is as large as possible.\n\nThe sign will be omitted unless the number is negative.\n\nExamples:\n\n- 1.5 will be serialized as \"1500m\" - 1.5Gi will be serialized as \"1536Mi\"\n\nNote that the quantity will NEVER be internally represented by a floating point number. That is the whole point of this exercise.\n\nNon-canonical values will still parse as long as they are well formed, but will be re-emitted in their canonical form. (So always use canonical form, or don't diff.)\n\nThis format is intended to make it difficult to use these numbers without writing some sort of special handling code in the hopes that that will cause implementors to also use a fixed point implementation."
+                                    x-kubernetes-int-or-string: true
+                                  description: 'Requests describes the minimum amount of compute resources required. If Requests is omitted for a container, it defaults to Limits if that is explicitly specified, otherwise to an implementation-defined value. Requests cannot exceed Limits. More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/'
+                                  type: object
+                              type: object
+                            serviceAccountName:
+                              description: |-
+                                The ServiceAccount of the pod, for example one with a cloud identity. Default: the ServiceAccount of the
+                                members, which has no permissions.
+                              maxLength: 253
+                              minLength: 1
+                              nullable: true
+                              type: string
+                            tolerations:
+                              description: 'The tolerations of the pod. Default: those of the members.'
+                              items:
+                                description: The pod this Toleration is attached to tolerates any taint that matches the triple <key,value,effect> using the matching operator <operator>.
+                                properties:
+                                  effect:
+                                    description: Effect indicates the taint effect to match. Empty means match all taint effects. When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
+                                    type: string
+                                  key:
+                                    description: Key is the taint key that the toleration applies to. Empty means match all taint keys. If the key is empty, operator must be Exists; this combination means to match all values and all keys.
+                                    type: string
+                                  operator:
+                                    description: Operator represents a key's relationship to the value. Valid operators are Exists and Equal. Defaults to Equal. Exists is equivalent to wildcard for value, so that a pod can tolerate all taints of a particular category.
+                                    type: string
+                                  tolerationSeconds:
+                                    description: TolerationSeconds represents the period of time the toleration (which must be of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default, it is not set, which means tolerate the taint forever (do not evict). Zero and negative values will be treated as 0 (evict immediately) by the system.
+                                    format: int64
+                                    type: integer
+                                  value:
+                                    description: Value is the taint value the toleration matches to. If the operator is Exists, the value should be empty, otherwise just a regular string.
+                                    type: string
+                                type: object
+                              nullable: true
+                              type: array
+                          type: object
                         mappings:
                           description: The roles that the members of groups get.
                           items:
@@ -137,6 +373,33 @@ spec:
                       - message: 'the issuer kubernetes is reserved for access.serviceAccounts: choose another name'
                         rule: self.name != 'kubernetes'
                     maxItems: 8
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                  namespaces:
+                    description: The other namespaces in which a KotobaUser may name this cluster. By default there are none.
+                    items:
+                      properties:
+                        databases:
+                          description: The databases for which the KotobaUser resources of that namespace may have grants.
+                          items:
+                            maxLength: 63
+                            pattern: ^[a-z0-9][-a-z0-9.]+[a-z0-9]$
+                            type: string
+                          maxItems: 64
+                          minItems: 1
+                          type: array
+                        name:
+                          description: The name of the namespace.
+                          maxLength: 63
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          type: string
+                      required:
+                      - databases
+                      - name
+                      type: object
+                    maxItems: 256
                     type: array
                     x-kubernetes-list-map-keys:
                     - name
@@ -243,6 +506,12 @@ spec:
                             minimum: 1.0
                             nullable: true
                             type: integer
+                          env:
+                            additionalProperties:
+                              type: string
+                            description: Environment variables of the pod, such as HTTPS_PROXY. The operator's own variables take precedence.
+                            maxProperties: 64
+                            type: object
                           metadata:
                             description: Labels and annotations of the pod.
                             properties:
@@ -517,6 +786,12 @@ spec:
                             minimum: 1.0
                             nullable: true
                             type: integer
+                          env:
+                            additionalProperties:
+                              type: string
+                            description: Environment variables of the pod, such as HTTPS_PROXY. The operator's own variables take precedence.
+                            maxProperties: 64
+                            type: object
                           metadata:
                             description: Labels and annotations of the pod.
                             properties:
@@ -821,6 +1096,24 @@ spec:
                     maximum: 604800.0
                     minimum: 0.0
                     type: integer
+                type: object
+              commonMetadata:
+                description: |-
+                  Labels and annotations of every object that the operator creates for this cluster. A change recreates the pods one
+                  at a time.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: Annotations that are added to the object. The operator's own annotations take precedence.
+                    maxProperties: 64
+                    type: object
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: Labels that are added to the object. The operator's own labels take precedence.
+                    maxProperties: 64
+                    type: object
                 type: object
               config:
                 default: {}
@@ -1182,6 +1475,12 @@ spec:
                         minimum: 1.0
                         nullable: true
                         type: integer
+                      env:
+                        additionalProperties:
+                          type: string
+                        description: Environment variables of the pod, such as HTTPS_PROXY. The operator's own variables take precedence.
+                        maxProperties: 64
+                        type: object
                       metadata:
                         description: Labels and annotations of the pod.
                         properties:
@@ -1566,6 +1865,15 @@ spec:
                 items:
                   description: A group of read replicas. Each holds a copy of the whole graph, serves reads from it, and never votes.
                   properties:
+                    maxReplicas:
+                      description: |-
+                        If set, an autoscaler may scale the StatefulSet of the group between replicas and this number. By default, the
+                        operator takes such a change back.
+                      format: int32
+                      maximum: 16.0
+                      minimum: 1.0
+                      nullable: true
+                      type: integer
                     name:
                       description: Name of the group. Its pods and its Service are named CLUSTER-read-NAME.
                       maxLength: 45
@@ -1615,8 +1923,8 @@ spec:
                           default: {}
                           description: |-
                             The resources that the scheduler reserves for a member. If a resource has a limit but no request, the limit is
-                            requested. If it has neither, the request is 100m for cpu, and the size of the caches plus 192Mi for memory,
-                            which is 768Mi by default.
+                            requested. If it has neither, the request is 100m for cpu, and the memory that a member plans with,
+                            which is 2Gi by default. A cluster that an earlier release created keeps its lower request.
                           maxProperties: 10
                           type: object
                       type: object
@@ -1654,7 +1962,7 @@ spec:
                 default:
                   afterSeconds: 1800
                   mode: Manual
-                description: What happens when the disk of a member is lost.
+                description: What happens when the disk of a member is lost, or is on a Kubernetes node that is gone.
                 properties:
                   afterSeconds:
                     default: 1800
@@ -1667,7 +1975,8 @@ spec:
                     default: Manual
                     description: |-
                       With Manual, you name the lost member in the annotation kotoba.dev/replace-member, or drain it. With Automatic,
-                      a new member replaces it after afterSeconds. Default Manual.
+                      a new member replaces it after afterSeconds, and members also leave the Kubernetes nodes that Karpenter or the
+                      cluster autoscaler is about to remove. Default Manual.
                     enum:
                     - Manual
                     - Automatic
@@ -1678,10 +1987,11 @@ spec:
                 description: |-
                   Number of members. A member is a database process with its own disk. Raising the number adds members and moves
                   partitions to them. Lowering it drains and removes the members with the highest pod numbers, one at a time.
-                  Raising it again keeps a member that has not been removed yet. Default 3.
+                  Raising it again keeps a member that has not been removed yet. The value 0 suspends the cluster, and keeps all
+                  members and their disks. An autoscaler cannot lower the number of copies. Default 3.
                 format: int32
                 maximum: 100.0
-                minimum: 1.0
+                minimum: 0.0
                 type: integer
               replicationFactor:
                 description: |-
@@ -1719,8 +2029,8 @@ spec:
                     default: {}
                     description: |-
                       The resources that the scheduler reserves for a member. If a resource has a limit but no request, the limit is
-                      requested. If it has neither, the request is 100m for cpu, and the size of the caches plus 192Mi for memory,
-                      which is 768Mi by default.
+                      requested. If it has neither, the request is 100m for cpu, and the memory that a member plans with,
+                      which is 2Gi by default. A cluster that an earlier release created keeps its lower request.
                     maxProperties: 10
                     type: object
                 type: object
@@ -1815,6 +2125,17 @@ spec:
                         nullable: true
                         type: string
                     type: object
+                  forceShrink:
+                    description: If true, the members move to smaller volumes even if those would be more than half full. Default false.
+                    type: boolean
+                  maxSize:
+                    description: |-
+                      The limit up to which the volumes grow by themselves. They grow by half whenever a member has less than 30 % of
+                      its volume left. The reached size is in status.storageSize. By default, the volumes do not grow by themselves.
+                    maxLength: 32
+                    minLength: 1
+                    nullable: true
+                    type: string
                   reclaim:
                     default:
                       onClusterDelete: Retain
@@ -1860,6 +2181,8 @@ spec:
                 x-kubernetes-validations:
                 - message: storage.size must be a quantity above zero, for example 20Gi
                   rule: isQuantity(self.size) && quantity(self.size).isGreaterThan(quantity('0'))
+                - message: storage.maxSize must be a quantity of at least storage.size
+                  rule: '!has(self.maxSize) || (isQuantity(self.maxSize) && isQuantity(self.size) && quantity(self.maxSize).compareTo(quantity(self.size)) >= 0)'
                 - message: 'storage.claimTemplate is fixed when the cluster is made: edit the claims themselves'
                   rule: has(self.claimTemplate) == has(oldSelf.claimTemplate) && (!has(self.claimTemplate) || self.claimTemplate == oldSelf.claimTemplate)
               suspend:
@@ -1984,9 +2307,9 @@ spec:
             type: object
             x-kubernetes-validations:
             - message: 'replicationFactor cannot be above replicas, because each copy needs a member of its own: lower replicationFactor first, or raise replicas'
-              rule: '!has(self.replicationFactor) || self.replicationFactor <= self.replicas || (has(self.autoScale) && self.autoScale)'
+              rule: '!has(self.replicationFactor) || self.replicas == 0 || self.replicationFactor <= self.replicas || (has(self.autoScale) && self.autoScale)'
             - message: replicas cannot be below the number of topology.regions, because each region needs a member
-              rule: '!has(self.topology) || !has(self.topology.regions) || size(self.topology.regions) <= self.replicas'
+              rule: '!has(self.topology) || !has(self.topology.regions) || self.replicas == 0 || size(self.topology.regions) <= self.replicas'
             - message: 'each of topology.regions needs a copy of every partition, and none may hold half of the copies: set replicationFactor to at least the number of regions, and not to 4 with three regions'
               rule: '!has(self.topology) || !has(self.topology.regions) || (has(self.replicationFactor) && !(has(self.autoScale) && self.autoScale) ? self.replicationFactor >= size(self.topology.regions) && (self.replicationFactor != 4 || size(self.topology.regions) == 4) : size(self.topology.regions) <= 3)'
             - message: 'the database would let any login in: set spec.access, name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true'
@@ -2331,7 +2654,7 @@ spec:
                         The state of the member, normally Joining, Active or Draining. Pending means that there is no process and no
                         member yet. Unassigned means that the disk is empty and the process has not been added to the cluster. Removed
                         means that the disk belongs to a removed member. Lost means that the disk is empty although it should hold a
-                        member's data. Foreign means that the disk belongs to another cluster. Unknown means that the database did not
+                        member's data, or that its Kubernetes node is gone. Foreign means that the disk belongs to another cluster. Unknown means that the database did not
                         answer.
                       enum:
                       - Joining
@@ -2432,7 +2755,7 @@ spec:
                     - total
                     type: object
                   progressedAt:
-                    description: When progress.done last increased. If it has not increased for ten minutes, and the operation is not waiting for a user, the condition Progressing has the reason Stalled.
+                    description: When the operation last advanced. If it has not advanced for ten minutes, and the operation is not waiting for a user, the condition Progressing has the reason Stalled.
                     format: date-time
                     nullable: true
                     type: string
@@ -2555,7 +2878,7 @@ spec:
                         The state of the member, normally Joining, Active or Draining. Pending means that there is no process and no
                         member yet. Unassigned means that the disk is empty and the process has not been added to the cluster. Removed
                         means that the disk belongs to a removed member. Lost means that the disk is empty although it should hold a
-                        member's data. Foreign means that the disk belongs to another cluster. Unknown means that the database did not
+                        member's data, or that its Kubernetes node is gone. Foreign means that the disk belongs to another cluster. Unknown means that the database did not
                         answer.
                       enum:
                       - Joining
@@ -2715,6 +3038,11 @@ spec:
                 description: Label selector of the pods, for autoscalers.
                 nullable: true
                 type: string
+              storageSize:
+                description: The size that the volumes have reached. It is present only while spec.storage.maxSize is set.
+                maxLength: 32
+                nullable: true
+                type: string
               upgrade:
                 description: The state of the last upgrade, including whether spec.image can still be set back to the previous release.
                 nullable: true
@@ -2735,6 +3063,24 @@ spec:
                 - canGoBack
                 - level
                 - message
+                type: object
+              work:
+                description: |-
+                  The activity of the members in copying, splitting, restoring and indexing data. It is absent while the cluster is
+                  ready.
+                nullable: true
+                properties:
+                  advancedAt:
+                    description: When the work was last seen to advance.
+                    format: date-time
+                    nullable: true
+                    type: string
+                  counter:
+                    description: The sum of the members' counters of work. It has no unit.
+                    format: int64
+                    type: integer
+                required:
+                - counter
                 type: object
             type: object
         required:

@@ -46,7 +46,7 @@ spec:
                 default: Retain
                 description: |-
                   What happens to the database when this resource is deleted. Retain keeps it, and Delete drops it. A database that
-                  this resource has not created is always kept. Default Retain.
+                  this resource has not created is always kept, and so is one whose resource is deleted while no operator runs. Default Retain.
                 enum:
                 - Retain
                 - Delete
@@ -73,7 +73,7 @@ spec:
                 nullable: true
                 type: string
               conditions:
-                description: The condition Ready.
+                description: The conditions Ready and Stalled.
                 items:
                   description: Condition contains details for one aspect of the current state of this API Resource.
                   properties:

@@ -161,7 +161,10 @@ check_health() {
   has_health Progressing KotobaCluster null
   has_health Progressing KotobaCluster "{observedGeneration: 1, conditions: [$ready]}"
   has_health Progressing KotobaCluster "{observedGeneration: 2, conditions: [$waiting]}"
-  has_health Suspended KotobaCluster "{observedGeneration: 2, conditions: [{type: Ready, status: 'False', reason: Suspended}]}"
+  local suspended="{observedGeneration: 2, conditions: [{type: Ready, status: 'False', reason: Suspended}, {type: Stalled, status: 'True'}]}"
+  has_health Suspended KotobaCluster "$suspended"
+  has_health Suspended KotobaBackupSchedule "$suspended"
+  has_health Degraded KotobaUser "$suspended"
 }
 
 helm=$(tool helm)

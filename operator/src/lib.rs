@@ -22,6 +22,7 @@ pub mod lease;
 pub mod log;
 pub mod metrics;
 pub mod names;
+pub mod nodes;
 pub mod observe;
 pub mod overlay;
 pub mod plan;

@@ -51,6 +51,15 @@ struct ReasonLabels {
     reason: String,
 }
 
+/// A `KotobaDatabase` or a `KotobaUser` whose condition `Stalled` is true.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
+pub struct StalledResource {
+    pub namespace: String,
+    pub name: String,
+    pub kind: String,
+    pub reason: &'static str,
+}
+
 /// Name, help and value of each gauge of a cluster's backups. One without a value has no series.
 type BackupGauge = (&'static str, &'static str, fn(&BackupSummary) -> Option<i64>);
 const BACKUP_GAUGES: [BackupGauge; 6] = [
@@ -98,6 +107,9 @@ pub struct Metrics {
     reasons: Family<ReasonLabels, Gauge>,
     /// The series of `reasons` that each cluster has now.
     current_reasons: Mutex<BTreeMap<ClusterName, Vec<ReasonLabels>>>,
+    stalled: Family<StalledResource, Gauge>,
+    /// The series of `stalled` that the resources of each cluster have now.
+    current_stalled: Mutex<BTreeMap<ClusterName, Vec<StalledResource>>>,
     backups: [Family<ClusterLabels, Gauge>; BACKUP_GAUGES.len()],
 }
 
@@ -113,6 +125,8 @@ impl Default for Metrics {
             conditions: Family::default(),
             reasons: Family::default(),
             current_reasons: Mutex::default(),
+            stalled: Family::default(),
+            current_stalled: Mutex::default(),
             backups: Default::default(),
         };
         metrics.register();
@@ -131,6 +145,13 @@ impl Metrics {
         metrics.pass_ended(&name, PassResult::Done, 0.0);
         metrics.set_status(&name, &KotobaClusterStatus::default());
         metrics.set_reasons(&name, &[("Ready", "AllGood")]);
+        let stalled = StalledResource {
+            namespace: "default".into(),
+            name: "example".into(),
+            kind: "KotobaDatabase".into(),
+            reason: "Dropped",
+        };
+        metrics.set_stalled_resources(&name, vec![stalled]);
         for gauge in &metrics.backups {
             gauge.get_or_create(&labels(&name)).set(0);
         }
@@ -173,6 +194,11 @@ impl Metrics {
             "kotoba_cluster_condition_reason",
             "The current reason of a condition of the cluster, in the label; the value is always 1",
             self.reasons.clone(),
+        );
+        registry.register(
+            "kotoba_resource_stalled",
+            "A KotobaDatabase or KotobaUser that is stalled, with the reason in the label; the value is always 1",
+            self.stalled.clone(),
         );
         for ((name, help, _), gauge) in BACKUP_GAUGES.into_iter().zip(&self.backups) {
             registry.register(name, help, gauge.clone());
@@ -220,7 +246,10 @@ impl Metrics {
         }
     }
 
-    /// New series are added before old ones are removed, so that no scrape finds a gap.
+    pub fn set_stalled_resources(&self, cluster: &ClusterName, resources: Vec<StalledResource>) {
+        replace_series(&self.stalled, &self.current_stalled, cluster, resources);
+    }
+
     fn set_reasons(&self, name: &ClusterName, reasons: &[(&str, &str)]) {
         let series = Vec::from_iter(reasons.iter().map(|&(condition, reason)| ReasonLabels {
             namespace: name.namespace.clone(),
@@ -228,24 +257,7 @@ impl Metrics {
             condition: condition.to_owned(),
             reason: reason.to_owned(),
         }));
-        for labels in &series {
-            self.reasons.get_or_create(labels).set(1);
-        }
-        let mut current = self
-            .current_reasons
-            .lock()
-            .expect("nothing panics while it holds this lock");
-        for labels in current
-            .remove(name)
-            .iter()
-            .flatten()
-            .filter(|labels| !series.contains(labels))
-        {
-            self.reasons.remove(labels);
-        }
-        if !series.is_empty() {
-            current.insert(name.clone(), series);
-        }
+        replace_series(&self.reasons, &self.current_reasons, name, series);
     }
 
     fn set_backups(&self, name: &ClusterName, summary: Option<&BackupSummary>) {
@@ -267,6 +279,26 @@ impl Metrics {
         for type_ in ConditionType::ALL {
             self.conditions.remove(&condition_labels(name, type_));
         }
+    }
+}
+
+/// Replaces the series of one cluster. New series are added before old ones are removed, so that no scrape finds a gap.
+fn replace_series<L: Clone + Eq + std::hash::Hash>(
+    family: &Family<L, Gauge>,
+    current: &Mutex<BTreeMap<ClusterName, Vec<L>>>,
+    cluster: &ClusterName,
+    series: Vec<L>,
+) {
+    for labels in &series {
+        family.get_or_create(labels).set(1);
+    }
+    let mut current = current.lock().expect("nothing panics while it holds this lock");
+    let former = current.remove(cluster).unwrap_or_default();
+    for labels in former.iter().filter(|labels| !series.contains(labels)) {
+        family.remove(labels);
+    }
+    if !series.is_empty() {
+        current.insert(cluster.clone(), series);
     }
 }
 

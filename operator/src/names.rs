@@ -37,6 +37,12 @@ pub const POD_DIGEST_ANNOTATION: &str = "kotoba.dev/pod-digest";
 pub const TEMPLATE_DIGEST_ANNOTATION: &str = "kotoba.dev/template-digest";
 /// On a claim: its member is to be moved to a new volume. The value is the cause.
 pub const MOVE_ANNOTATION: &str = "kotoba.dev/move";
+/// On a claim: the id of the cluster whose `spec.bootstrap` has finished on its disk, a slash, and a digest of that source.
+pub const BOOTSTRAP_ANNOTATION: &str = "kotoba.dev/bootstrapped";
+/// The taint by which a person marks a Kubernetes node for removal.
+pub const REMOVAL_TAINT: &str = "kotoba.dev/remove";
+/// The taints by which Karpenter and the cluster autoscaler do so.
+pub const AUTOSCALER_TAINTS: [&str; 2] = ["karpenter.sh/disrupted", "ToBeDeletedByClusterAutoscaler"];
 /// On the external Service: the class that the spec named. A class without it was set by a webhook.
 pub const BALANCER_CLASS_ANNOTATION: &str = "kotoba.dev/load-balancer-class";
 /// On a cluster or its namespace: `true` makes the chart's guard refuse the deletion of that object.

@@ -14,18 +14,20 @@ use kube::{Client, Resource, ResourceExt};
 
 use crate::admin::{Admin, CallError};
 use crate::apply::{
-    self, Applied, Refusals, StepOutcome, apply_objects, apply_read_replicas, apply_secrets, change_access,
-    disown_claims, grow_claims, mark_claims, perform, write_status,
+    self, Applied, Applier, ApplyHistory, Refusals, StepOutcome, apply_objects, apply_read_replicas, apply_secrets,
+    change_access, disown_claims, grow_claims, mark_claims, perform, write_status,
 };
 use crate::build::{build, follow_job, issuer_jobs, read_replicas, secrets};
 use crate::crd::{KotobaCluster, KotobaClusterStatus};
 use crate::lease::{self, Leadership};
 use crate::metrics::{Metrics, PassResult};
 use crate::names::ClusterName;
+use crate::nodes::UsedNodes;
 use crate::observe::{self, Observed, ask_database, read_kubernetes};
-use crate::plan::{FollowJob, Plan, RestoreJob, plan};
+use crate::plan::{FollowJob, Plan, RECHECK_AT_REST, RestoreJob, plan, settle};
 use crate::platform::Platform;
 use crate::refusal::is_namespace_ending;
+use crate::resources::WatchedResources;
 use crate::status::{self, Notice, Severity, notices};
 use crate::validate::{self, Invalid, ValidatedCluster, validate};
 
@@ -50,9 +52,22 @@ pub struct Context {
     pub metrics: Arc<Metrics>,
     pub leadership: Leadership,
     pub ending: Ending,
+    pub apply_history: ApplyHistory,
+    pub used_nodes: UsedNodes,
+    pub watched: WatchedResources,
     /// Image of clusters that name none.
     pub cluster_image: Option<String>,
     pub platform: Platform,
+}
+
+impl Context {
+    /// Drops what this process remembers of a cluster that is gone.
+    pub fn forget(&self, name: &ClusterName) {
+        self.metrics.forget(name);
+        self.ending.forget(name);
+        self.apply_history.forget(name);
+        self.used_nodes.forget(name);
+    }
 }
 
 /// Clusters whose namespace is being deleted, by uid. That is never taken back, so nothing is done for them any more.
@@ -179,8 +194,7 @@ async fn pass(name: &ClusterName, context: &Context) -> Result<Passed, Error> {
         result: PassResult::Done,
     };
     let Some(cluster) = read(name, context).await? else {
-        context.metrics.forget(name);
-        context.ending.forget(name);
+        context.forget(name);
         return Ok(nothing_to_do);
     };
     let uid = cluster.uid().unwrap_or_default();
@@ -241,11 +255,17 @@ async fn pass_valid(
     now: &Time,
 ) -> Result<Passed, Error> {
     let observed = observe(cluster, valid, context).await?;
-    let plan = plan(valid, &observed);
+    context.used_nodes.note(&valid.name, &observed);
+    let valid = &settle(valid, &observed);
+    let mut plan = plan(valid, &observed);
     let version = cluster.resource_version().unwrap_or_default();
     let (applied, version) = apply(valid, &observed, &plan, version, context).await?;
     let status = status::derive(valid, &observed, &plan, &applied, now);
     report(cluster, &valid.name, &version, &status, context).await?;
+    // Volumes that grow by themselves have to be looked at before they are full.
+    if plan.recheck_after == RECHECK_AT_REST && valid.storage_limit.is_none() {
+        plan.recheck_after = status::recheck_when_idle(&status.conditions, now.0, RECHECK_AT_REST);
+    }
     Ok(passed(&plan, &applied))
 }
 
@@ -305,21 +325,38 @@ async fn apply(
         &plan.last_resorts,
     ))
     .await;
+    Box::pin(apply::tell_locations(
+        &context.admin,
+        &valid.name,
+        observed,
+        &plan.locations,
+    ))
+    .await;
     if plan.disown_claims {
         refusals.note(disown_claims(client, &valid.name, &valid.uid).await)?;
     }
     if !plan.hold_objects {
         let objects = build(valid, observed, plan, &context.platform);
         let secrets = secrets::build(valid, observed, plan)?;
-        wrote_secrets = apply_secrets(client, &valid.name, &secrets, &mut refusals).await?;
+        let applier = Applier {
+            client,
+            cluster: &valid.name,
+            history: &context.apply_history,
+            versions: &observed.optional.versions,
+        };
+        wrote_secrets = apply_secrets(&applier, &secrets, &mut refusals).await?;
         access_failure = change_access(&context.admin, &valid.name, observed, &plan.access.changes).await;
         mark_claims(client, &valid.name, &plan.marks, &mut refusals).await?;
         for mark in &plan.move_marks {
             let marked = apply::mark_move(client, &valid.name.namespace, mark).await;
             refusals.of_marks |= refusals.note(marked)?.is_none();
         }
+        for claim in &plan.unlabelled_claims {
+            let metadata = valid.common_claim_metadata();
+            refusals.note(apply::label_claim(client, &valid.name.namespace, claim, &metadata).await)?;
+        }
         growth_refusals = grow_claims(client, &valid.name, &plan.growth).await;
-        set_is_unseen = apply_objects(client, &valid.name, &objects, &observed.optional, &mut refusals).await?;
+        set_is_unseen = Box::pin(apply_objects(&applier, &objects, observed, &mut refusals)).await?;
         if let Some(job) = observed
             .restore_job
             .as_ref()
@@ -426,13 +463,25 @@ async fn report(
             note = notice.note,
             "the status changed"
         );
-        publish(cluster, name, &notice, context).await;
+        if publish(cluster, &notice, context).await == Published::NamespaceEnds {
+            context.ending.note(name, &cluster.uid().unwrap_or_default());
+        }
     }
     Ok(())
 }
 
+#[derive(PartialEq, Eq)]
+pub(crate) enum Published {
+    Tried,
+    NamespaceEnds,
+}
+
 /// An event is a courtesy: where it cannot be written, the status still tells.
-async fn publish(cluster: &KotobaCluster, name: &ClusterName, notice: &Notice, context: &Context) {
+pub(crate) async fn publish(
+    resource: &impl Resource<DynamicType = ()>,
+    notice: &Notice,
+    context: &Context,
+) -> Published {
     let event = Event {
         type_: match notice.severity {
             Severity::Normal => EventType::Normal,
@@ -443,13 +492,12 @@ async fn publish(cluster: &KotobaCluster, name: &ClusterName, notice: &Notice, c
         action: "Reconcile".to_owned(),
         secondary: None,
     };
-    match context.recorder.publish(&event, &cluster.object_ref(&())).await {
+    match context.recorder.publish(&event, &resource.object_ref(&())).await {
         Ok(()) => {}
-        Err(error) if is_namespace_ending(&error) => {
-            context.ending.note(name, &cluster.uid().unwrap_or_default());
-        }
+        Err(error) if is_namespace_ending(&error) => return Published::NamespaceEnds,
         Err(error) => tracing::warn!(%error, reason = notice.reason, "the event is not published"),
     }
+    Published::Tried
 }
 
 fn passed(plan: &Plan, applied: &Applied) -> Passed {

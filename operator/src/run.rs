@@ -22,6 +22,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 
 use crate::admin::{Admin, by_pod_ip};
+use crate::apply::ApplyHistory;
 use crate::args::Config;
 use crate::backups::{reconcile_backup, reconcile_schedule};
 use crate::crd::{KotobaBackup, KotobaBackupSchedule, KotobaCluster};
@@ -29,9 +30,10 @@ use crate::http;
 use crate::lease::{Lease, Lost};
 use crate::metrics::Metrics;
 use crate::names::{CLUSTER_LABEL, ClusterName, OPERATOR, OWNER_LABEL, SCHEDULE_LABEL};
+use crate::nodes::{UsedNodes, affected_clusters};
 use crate::reclaim::reclaim_disks;
 use crate::reconcile::{self, Context, Ending, error_policy, reconcile};
-use crate::resources::watch_resources;
+use crate::resources::{WatchedResources, watch_resources};
 
 /// Passes that run at the same time, each over another cluster.
 const CONCURRENCY: u16 = 16;
@@ -117,6 +119,9 @@ async fn work_while_leading(
         metrics: metrics.clone(),
         leadership,
         ending: Ending::default(),
+        apply_history: ApplyHistory::default(),
+        used_nodes: UsedNodes::default(),
+        watched: WatchedResources::default(),
         cluster_image: config.cluster_image.clone(),
         platform: config.platform.clone(),
         client,
@@ -137,17 +142,16 @@ fn reporter(config: &Config) -> Reporter {
 /// Runs one controller for all namespaces, or one for each that is named.
 pub async fn control(context: Arc<Context>, namespaces: &[String], stop: watch::Receiver<bool>) {
     let named = Vec::from_iter(namespaces.iter().map(|namespace| Some(namespace.as_str())));
-    let each = if named.is_empty() { vec![None] } else { named }
-        .into_iter()
-        .map(|namespace| {
-            let clusters = controller(context.clone(), namespace, stop.clone());
-            Box::pin(futures::future::join3(
-                clusters,
-                backup_controllers(context.clone(), namespace, stop.clone()),
-                resource_controller(&context, namespace, stop.clone()),
-            ))
-        });
-    futures::future::join_all(each).await;
+    let scopes = if named.is_empty() { vec![None] } else { named };
+    let each = scopes.iter().map(|namespace| {
+        Box::pin(futures::future::join(
+            controller(context.clone(), *namespace, stop.clone()),
+            backup_controllers(context.clone(), *namespace, stop.clone()),
+        ))
+    });
+    // A user may name a cluster in another namespace, so one queue serves all of them.
+    let resources = Box::pin(resource_controller(&context, &scopes, stop.clone()));
+    futures::future::join(futures::future::join_all(each), resources).await;
 }
 
 /// Apart from that of clusters, which goes on where their CRDs are missing.
@@ -174,9 +178,9 @@ async fn backup_controllers(context: Arc<Context>, namespace: Option<&str>, stop
     );
 }
 
-async fn resource_controller(context: &Context, namespace: Option<&str>, stop: watch::Receiver<bool>) {
+async fn resource_controller(context: &Context, scopes: &[Option<&str>], stop: watch::Receiver<bool>) {
     tokio::select! {
-        () = watch_resources(context, namespace) => {}
+        () = watch_resources(context, scopes) => {}
         () = stopped(stop) => {}
     }
 }
@@ -218,6 +222,7 @@ async fn controller(context: Arc<Context>, namespace: Option<&str>, stop: watch:
             labelled,
             cluster_of,
         )
+        .reconcile_on(affected_clusters(context.clone(), namespace.map(str::to_owned)))
         .graceful_shutdown_on(stopped(stop))
         .run(reconcile, error_policy, context)
         .for_each(log_watch_failure)
@@ -250,8 +255,7 @@ async fn take_leave(
             namespace: cluster.namespace().unwrap_or_default(),
             name: cluster.name_any(),
         };
-        context.metrics.forget(&name);
-        context.ending.forget(&name);
+        context.forget(&name);
         reclaim_disks(&context.client, &context.leadership, cluster).await;
     }
     event

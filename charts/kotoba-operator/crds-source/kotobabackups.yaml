@@ -53,6 +53,12 @@ spec:
                     minimum: 1.0
                     nullable: true
                     type: integer
+                  env:
+                    additionalProperties:
+                      type: string
+                    description: Environment variables of the pod, such as HTTPS_PROXY. The operator's own variables take precedence.
+                    maxProperties: 64
+                    type: object
                   metadata:
                     description: Labels and annotations of the pod.
                     properties:

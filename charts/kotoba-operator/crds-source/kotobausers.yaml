@@ -31,7 +31,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: A user of a KotobaCluster. Deleting it removes the user and the generated Secrets.
+        description: A user of a KotobaCluster. Deleting it removes the user and its certificate, and keeps the Secret of its password.
         properties:
           spec:
             description: A user of a cluster, with its logins and its rights.
@@ -45,10 +45,18 @@ spec:
                 pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                 type: string
               cluster:
-                description: The name of a KotobaCluster in this namespace. It cannot be changed.
+                description: The name of a KotobaCluster. It cannot be changed.
                 maxLength: 40
                 minLength: 1
                 pattern: ^[a-z][-a-z0-9]*$
+                type: string
+              clusterNamespace:
+                description: |-
+                  The namespace of the cluster, whose spec.access.namespaces must admit the namespace of this resource. It cannot be
+                  changed. Default: the namespace of this resource.
+                maxLength: 63
+                nullable: true
+                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                 type: string
               grants:
                 description: The databases that the user may use. The operator takes away all other rights.
@@ -134,7 +142,7 @@ spec:
             nullable: true
             properties:
               conditions:
-                description: The condition Ready.
+                description: The conditions Ready and Stalled.
                 items:
                   description: Condition contains details for one aspect of the current state of this API Resource.
                   properties:
@@ -185,6 +193,8 @@ spec:
           rule: size(self.metadata.name) <= 63
         - message: 'spec.cluster cannot be changed: create another KotobaUser'
           rule: self.spec.cluster == oldSelf.spec.cluster
+        - message: 'spec.clusterNamespace cannot be changed: create another KotobaUser'
+          rule: has(self.spec.clusterNamespace) == has(oldSelf.spec.clusterNamespace) && (!has(self.spec.clusterNamespace) || self.spec.clusterNamespace == oldSelf.spec.clusterNamespace)
         - message: 'a user cannot be renamed: create another KotobaUser'
           rule: '(has(self.spec.name) ? self.spec.name : self.metadata.name) == (has(oldSelf.spec.name) ? oldSelf.spec.name : oldSelf.metadata.name)'
     served: true

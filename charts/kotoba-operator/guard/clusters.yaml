@@ -1,12 +1,12 @@
-# Deletion protection, by annotation: of a cluster; of a whole namespace, since with that the disks would go as well; and of the
-# CRD, with which all clusters would go (the chart annotates it).
+# Deletion protection, by annotation: of a cluster or a database; of a whole namespace, since with that the disks would go as well;
+# and of the CRD, with which all clusters would go (the chart annotates it).
 # The controller that empties a namespace may: its deletion was let through, and must not hang.
 matchConstraints:
   resourceRules:
     - apiGroups: [kotoba.dev]
       apiVersions: ["*"]
       operations: [DELETE]
-      resources: [kotobaclusters]
+      resources: [kotobaclusters, kotobadatabases]
     - apiGroups: [""]
       apiVersions: [v1]
       operations: [DELETE]

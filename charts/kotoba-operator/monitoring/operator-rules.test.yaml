@@ -2,6 +2,33 @@
 rule_files: [operator-rules.yaml]
 evaluation_interval: 1m
 tests:
+  - name: a migration and a suspension raise no alert, but a dropped database and a reached limit do
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_cluster_condition{namespace="n", name="new", condition="Available"}', values: '0x20'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="new", condition="Available", reason="Migrating"}', values: '1x20'}
+      - {series: 'kotoba_cluster_condition{namespace="n", name="idle", condition="Stalled"}', values: '1x20'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="idle", condition="Stalled", reason="Suspended"}', values: '1x20'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="big", condition="VolumesHealthy", reason="LimitReached"}', values: '1x20'}
+      - {series: 'kotoba_resource_stalled{namespace="n", name="shop", kind="KotobaDatabase", reason="Dropped"}', values: '1x20'}
+      - {series: 'kotoba_resource_stalled{namespace="n", name="app", kind="KotobaUser", reason="WaitingForCluster"}', values: '1x20'}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: KotobaClusterUnavailable, exp_alerts: []}
+      - {eval_time: 15m, alertname: KotobaClusterStalled, exp_alerts: []}
+      - eval_time: 15m
+        alertname: KotobaResourceStalled
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: n, kind: KotobaDatabase, name: shop, reason: Dropped}
+            exp_annotations:
+              summary: "the KotobaDatabase shop does not become ready: Dropped"
+              description: "Its condition Stalled says what to do."
+      - eval_time: 15m
+        alertname: KotobaStorageLimitReached
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: n, name: big}
+            exp_annotations:
+              summary: "the volumes of big are filling up, and cannot grow"
+              description: "Raise spec.storage.maxSize."
   - name: an operator that fails, then loses its lease
     interval: 1m
     input_series:

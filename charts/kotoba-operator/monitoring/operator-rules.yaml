@@ -17,12 +17,26 @@ groups:
           summary: "no operator in {{ $labels.namespace }} holds the lease"
           description: "Clusters serve on, but are neither scaled nor healed. The operator's log says why it does not get the lease."
       - alert: KotobaClusterStalled
-        expr: max by (namespace, name) (kotoba_cluster_condition{condition="Stalled"}) == 1
+        expr: max by (namespace, name) (kotoba_cluster_condition{condition="Stalled"}) == 1 unless on (namespace, name) kotoba_cluster_condition_reason{condition="Stalled", reason=~"Suspended|Paused"}
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "the operator cannot go on with {{ $labels.name }}"
           description: "`kubectl kotoba explain` says what it waits for and what to do."
+      - alert: KotobaResourceStalled
+        expr: max by (namespace, kind, name, reason) (kotoba_resource_stalled{reason!="WaitingForCluster"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the {{ $labels.kind }} {{ $labels.name }} does not become ready: {{ $labels.reason }}"
+          description: "Its condition Stalled says what to do."
+      - alert: KotobaStorageLimitReached
+        expr: max by (namespace, name) (kotoba_cluster_condition_reason{condition="VolumesHealthy", reason="LimitReached"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the volumes of {{ $labels.name }} are filling up, and cannot grow"
+          description: "Raise spec.storage.maxSize."
       - alert: KotobaBackupOverdue
         expr: time() > max by (namespace, name) (kotoba_backup_due_seconds) unless on (namespace, name) kotoba_cluster_condition_reason{condition="Available", reason="Suspended"}
         for: 5m
@@ -38,7 +52,7 @@ groups:
           summary: "no backup of {{ $labels.name }} was restored of late"
           description: "Its condition Restorable says when the last drill passed, and why no other did."
       - alert: KotobaClusterUnavailable
-        expr: max by (namespace, name) (kotoba_cluster_condition{condition="Available"}) == 0 unless on (namespace, name) kotoba_cluster_condition_reason{condition="Available", reason=~"Suspended|Bootstrapping|Restoring"}
+        expr: max by (namespace, name) (kotoba_cluster_condition{condition="Available"}) == 0 unless on (namespace, name) kotoba_cluster_condition_reason{condition="Available", reason=~"Suspended|Bootstrapping|Restoring|Migrating"}
         for: 1m
         labels: {severity: critical}
         annotations:

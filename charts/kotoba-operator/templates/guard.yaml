@@ -11,7 +11,7 @@ ValidatingAdmissionPolicies are part of Kubernetes from 1.30 on, and need no web
 {{- if $groups }}
 {{- $emergency = printf "In an emergency: kubectl --as=$USER --as-group=%s --as-group=system:masters" (first $groups) }}
 {{- end }}
-{{- range $rule := list "stateful-sets" "scale" "volumes" "clusters" }}
+{{- range $rule := list "stateful-sets" "scale" "volumes" "clusters" "copies" }}
 {{- $spec := $.Files.Get (printf "guard/%s.yaml" $rule) | fromYaml }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -39,7 +39,7 @@ metadata:
   labels: {{- $labels | nindent 4 }}
 spec:
   policyName: {{ $name }}-{{ $rule }}
-  validationActions: [Deny]
+  validationActions: [{{ eq $rule "copies" | ternary "Warn" "Deny" }}]
   {{- with $.Values.watchNamespaces }}
   matchResources:
     namespaceSelector:

@@ -2,7 +2,7 @@
 {{- $account := include "kotoba-operator.serviceAccount" . }}
 {{- $labels := include "kotoba-operator.labels" . }}
 {{- $watched := include "kotoba-operator.watched" . | fromJsonArray }}
-{{- /* The rules themselves are the files of rbac/. In namespace mode only Kubernetes nodes and namespaces are read outside of these. */}}
+{{- /* The rules themselves are the files of rbac/. In namespace mode only the kinds of nodes.yaml are read outside of these. */}}
 {{- $rules := .Files.Get "rbac/clusters.yaml" }}
 {{- if include "kotoba-operator.assignedUsers" . }}
 {{- $rules = print $rules (.Files.Get "rbac/openshift.yaml") }}

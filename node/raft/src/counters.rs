@@ -42,6 +42,7 @@ pub struct Counts {
     /// Times a replica here learnt of another leader of its group.
     pub leader_changes: u64,
     pub snapshots_sent: u64,
+    pub snapshot_bytes_sent: u64,
     pub snapshots_installed: u64,
 }
 
@@ -56,6 +57,7 @@ impl Counters {
             rewrites: read(&self.rewrites),
             leader_changes: read(&self.leader_changes),
             snapshots_sent: read(&self.snapshots_sent),
+            snapshot_bytes_sent: read(&self.snapshot_bytes_sent),
             snapshots_installed: read(&self.snapshots_installed),
         }
     }

@@ -101,6 +101,15 @@ impl Admin {
         call(self, target, Port::Users, set).await.map(drop)
     }
 
+    pub async fn set_location(&self, target: &Target, request: v1::SetLocationRequest) -> Result<(), CallError> {
+        call(self, target, Port::Peer, async |channel| {
+            let mut client = v1::admin_service_client::AdminServiceClient::new(channel);
+            client.set_location(request).await
+        })
+        .await
+        .map(drop)
+    }
+
     pub async fn set_last_resort(
         &self,
         target: &Target,

@@ -6,7 +6,8 @@ use kube::api::{Api, Patch, PatchParams};
 use serde_json::json;
 
 use super::{Error, Refusals};
-use crate::names::{ClusterName, DISK_ANNOTATION, MEMBER_ANNOTATION, MOVE_ANNOTATION};
+use crate::crd::Metadata;
+use crate::names::{BOOTSTRAP_ANNOTATION, ClusterName, DISK_ANNOTATION, MEMBER_ANNOTATION, MOVE_ANNOTATION};
 use crate::observe::MoveCause;
 use crate::plan::{ClaimGrowth, ClaimMark, MoveMark};
 use crate::refusal::refusal;
@@ -21,7 +22,7 @@ pub async fn mark_claims(
     let api: Api<PersistentVolumeClaim> = Api::namespaced(client.clone(), &name.namespace);
     for mark in marks {
         let claim = name.claim(mark.slot);
-        let patch = json!({ "metadata": {
+        let mut patch = json!({ "metadata": {
             "uid": mark.uid,
             "resourceVersion": mark.version,
             "annotations": {
@@ -29,6 +30,9 @@ pub async fn mark_claims(
                 MEMBER_ANNOTATION: mark.disk.member_id.map(|id| id.to_string()),
             },
         }});
+        if let Some(note) = &mark.bootstrapped {
+            patch["metadata"]["annotations"][BOOTSTRAP_ANNOTATION] = json!(note);
+        }
         let patched = api.patch(&claim, &PatchParams::default(), &Patch::Merge(patch)).await;
         let patched = patched.map_err(|source| Error::Object {
             kind: "PersistentVolumeClaim".to_owned(),
@@ -50,6 +54,18 @@ pub async fn mark_move(client: &Client, namespace: &str, mark: &MoveMark) -> Res
     patched.map(drop).map_err(|source| Error::Object {
         kind: "PersistentVolumeClaim".to_owned(),
         name: mark.claim.clone(),
+        source,
+    })
+}
+
+/// Adds labels and annotations to a claim that was created without them.
+pub async fn label_claim(client: &Client, namespace: &str, claim: &str, metadata: &Metadata) -> Result<(), Error> {
+    let api: Api<PersistentVolumeClaim> = Api::namespaced(client.clone(), namespace);
+    let patch = Patch::Merge(json!({ "metadata": metadata }));
+    let patched = api.patch(claim, &PatchParams::default(), &patch).await;
+    patched.map(drop).map_err(|source| Error::Object {
+        kind: "PersistentVolumeClaim".to_owned(),
+        name: claim.to_owned(),
         source,
     })
 }

@@ -7,6 +7,7 @@ mod claims;
 mod deletions;
 mod issuers;
 mod last_resort;
+mod locations;
 mod migration;
 mod objects;
 mod outcome;
@@ -17,20 +18,23 @@ mod resize;
 mod security;
 mod status;
 mod step;
+mod unchanged;
 
 pub use changes::{keep_job, set_retention};
-pub use claims::{grow_claims, mark_claims, mark_move};
+pub use claims::{grow_claims, label_claim, mark_claims, mark_move};
 pub use issuers::{change_issuers, keep_jobs};
 pub use last_resort::tell_last_resorts;
+pub use locations::tell_locations;
 pub use migration::apply_migration;
 pub use objects::{apply_objects, apply_or_delete, create, delete_job};
 pub use outcome::{Applied, Done, StepOutcome};
 pub use owners::disown_claims;
 pub use read_replicas::apply_read_replicas;
 pub use refusals::Refusals;
-pub use security::{apply_secrets, change_access, write_secret};
+pub use security::{apply_secrets, change_access, set_owners, write_secret};
 pub use status::{write_status, write_status_of};
 pub use step::perform;
+pub use unchanged::{Applier, ApplyHistory};
 
 use crate::refusal::{is_namespace_ending, refusal};
 

@@ -10,10 +10,10 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt::Debug;
 
-use super::{Error, Refusals};
+use super::{Applier, Error, Refusals};
 use crate::build::Objects;
-use crate::names::{ClusterName, OPERATOR};
-use crate::observe::{OptionalObjects, SeenJob};
+use crate::names::OPERATOR;
+use crate::observe::{Observed, SeenJob};
 
 /// In the refusal of a pod that would be one too many. A pod that replaces another is not.
 const OVER_QUOTA: &str = "exceeded quota";
@@ -23,30 +23,39 @@ const OVER_QUOTA: &str = "exceeded quota";
 /// Gives whether the controller of the StatefulSet has yet to see a change. While something is refused that pods start with, the
 /// StatefulSet is left as it is: a pod would have the recipe of settings that it did not get.
 pub async fn apply_objects(
-    client: &Client,
-    name: &ClusterName,
+    applier: &Applier<'_>,
     objects: &Objects,
-    present: &OptionalObjects,
+    observed: &Observed,
     refusals: &mut Refusals,
 ) -> Result<bool, Error> {
-    let account = refusals.note(apply(client, &objects.service_account).await)?;
-    let settings = refusals.note(apply(client, &objects.config_map).await)?;
-    let peers = refusals.note(apply(client, &objects.peer_service).await)?;
-    refusals.note(apply(client, &objects.client_service).await)?;
+    let Applier { client, cluster, .. } = *applier;
+    let present = &observed.optional;
+    let account = refusals.note(applier.apply(&objects.service_account).await)?;
+    let settings = refusals.note(applier.apply(&objects.config_map).await)?;
+    let peers = refusals.note(applier.apply(&objects.peer_service).await)?;
+    refusals.note(applier.apply(&objects.client_service).await)?;
     if let Some(map) = &objects.connection_map {
-        refusals.note(apply(client, map).await)?;
+        refusals.note(applier.apply(map).await)?;
     }
-    let (namespace, external) = (name.namespace.as_str(), name.external_service());
-    let policy = (namespace, name.name.as_str(), present.network_policy.as_ref());
-    refusals.note(apply_or_delete(client, objects.network_policy.as_ref(), policy).await)?;
-    let budget = (namespace, name.name.as_str(), present.disruption_budget.as_ref());
-    refusals.note(apply_or_delete(client, objects.disruption_budget.as_ref(), budget).await)?;
-    let service = (
-        namespace,
-        external.as_str(),
-        present.external_service.as_ref().map(|service| &service.uid),
+    let policy = applier.apply_or_delete(
+        objects.network_policy.as_ref(),
+        &cluster.name,
+        present.network_policy.as_ref(),
     );
-    refusals.note(apply_or_delete(client, objects.external_service.as_ref(), service).await)?;
+    refusals.note(policy.await)?;
+    let budget_uid = present.disruption_budget.as_ref();
+    refusals.note(
+        applier
+            .apply_or_delete(objects.disruption_budget.as_ref(), &cluster.name, budget_uid)
+            .await,
+    )?;
+    let external = cluster.external_service();
+    let service_uid = present.external_service.as_ref().map(|service| &service.uid);
+    refusals.note(
+        applier
+            .apply_or_delete(objects.external_service.as_ref(), &external, service_uid)
+            .await,
+    )?;
     if let Some(job) = &objects.restore_job {
         refusals.note(create(client, job).await)?;
     }
@@ -55,17 +64,18 @@ pub async fn apply_objects(
         && settings.is_some()
         && peers.is_some()
         && refusals
-            .note(dry_run(client, namespace, objects.dry_run.as_ref()).await)?
+            .note(dry_run(client, &cluster.namespace, objects.dry_run.as_ref()).await)?
             .is_some()
     {
-        set = refusals.note(apply(client, &objects.stateful_set).await)?;
+        set = refusals.note(applier.apply(&objects.stateful_set).await)?;
     }
     refusals.of_pods = set.is_none();
     let is_unseen = |set: StatefulSet| {
         let seen = set.status.as_ref().and_then(|status| status.observed_generation);
         seen < set.metadata.generation
     };
-    Ok(set.is_none_or(is_unseen))
+    let was_unseen = observed.stateful_set.as_ref().is_none_or(|set| !set.seen);
+    Ok(set.is_none_or(|applied| applied.map_or(was_unseen, is_unseen)))
 }
 
 /// Creates and never applies: the pod of a job cannot be changed, and an object of another owner is not taken over.

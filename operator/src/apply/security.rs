@@ -7,7 +7,7 @@ use kube::{Client, ResourceExt};
 use serde_json::json;
 
 use super::objects::apply;
-use super::{Error, Refusals};
+use super::{Applier, Error, Refusals};
 use crate::admin::{Admin, CallError, Target};
 use crate::build::secrets::{NewOwners, Secrets};
 use crate::crd::{ClientTlsMode, Role};
@@ -21,33 +21,31 @@ const CHANGES_A_PASS: usize = 8;
 /// Ends at the first that is refused: certificates of a CA whose key is not stored must reach no member.
 ///
 /// Returns whether the content of all Secrets was written.
-pub async fn apply_secrets(
-    client: &Client,
-    name: &ClusterName,
-    built: &Secrets,
-    refusals: &mut Refusals,
-) -> Result<bool, Error> {
+pub async fn apply_secrets(applier: &Applier<'_>, built: &Secrets, refusals: &mut Refusals) -> Result<bool, Error> {
+    let client = applier.client;
     for secret in &built.secrets {
         if refusals.note(write_secret(client, secret).await)?.is_none() {
             return Ok(false);
         }
     }
     if let Some(map) = &built.ca_map {
-        refusals.note(apply(client, map).await)?;
+        refusals.note(applier.apply(map).await)?;
     }
     for change in &built.owners {
-        refusals.note(set_owners(client, name, change).await)?;
+        refusals.note(set_owners(client, &applier.cluster.namespace, change).await)?;
     }
     Ok(true)
 }
 
-async fn set_owners(client: &Client, name: &ClusterName, change: &NewOwners) -> Result<(), Error> {
-    let api: Api<Secret> = Api::namespaced(client.clone(), &name.namespace);
-    let patch = json!({ "metadata": { "resourceVersion": change.version, "ownerReferences": change.owners } });
+pub async fn set_owners(client: &Client, namespace: &str, change: &NewOwners) -> Result<Secret, Error> {
+    let api: Api<Secret> = Api::namespaced(client.clone(), namespace);
+    let mut patch = json!({ "metadata": change.metadata });
+    patch["metadata"]["resourceVersion"] = json!(change.version);
+    patch["metadata"]["ownerReferences"] = json!(change.owners);
     let patched = api
         .patch(&change.secret, &PatchParams::default(), &Patch::Merge(patch))
         .await;
-    patched.map(drop).map_err(|source| Error::Object {
+    patched.map_err(|source| Error::Object {
         kind: "Secret".to_owned(),
         name: change.secret.clone(),
         source,

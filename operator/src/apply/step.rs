@@ -54,7 +54,13 @@ pub async fn perform(
         }
         Some(Step::CancelDrain(step)) => Ok((of_step(cancel_drain(admin, name, observed, step).await), version)),
         Some(Step::Remove(step)) => Ok((of_step(remove(admin, name, observed, step).await), version)),
-        Some(Step::DeleteClaim(step)) => Ok((of_step(delete_claim(client, name, step).await?), version)),
+        Some(Step::DeleteClaim(step)) => {
+            let version = match step.replaces {
+                Some(member_id) => record_leaving(client, name, observed, version, member_id).await?,
+                None => version,
+            };
+            Ok((of_step(delete_claim(client, name, step).await?), version))
+        }
         Some(Step::DeletePod(step)) => Ok((of_step(delete_pod(client, name, observed, step).await?), version)),
         Some(Step::ResizePod(step)) => Ok((of_step(resize_pod(client, name, step).await?), version)),
         Some(Step::RecreateStatefulSet(step)) => Ok((of_step(orphan_set(client, name, step).await?), version)),

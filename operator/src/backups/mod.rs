@@ -10,24 +10,29 @@ use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, ObjectMeta, Time};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+use k8s_openapi::jiff::Timestamp;
 use kube::runtime::controller::Action;
 pub use schedule::reconcile_schedule;
 pub use single::reconcile_backup;
 
 use crate::build::job::Jobs;
 use crate::crd::{
-    ConditionType, KotobaCluster, KotobaClusterSpec, MemberTls, MigrationState, RecoveryState, Resources,
+    ConditionStatus, ConditionType, KotobaCluster, KotobaClusterSpec, MemberTls, MigrationState, RecoveryState,
+    Resources, Storage,
 };
 use crate::names::ClusterName;
 use crate::observe::{get, serving_recipe};
 use crate::recipe::Recipe;
 use crate::reconcile::{Context, Error, PASS_DEADLINE};
+use crate::status::{Outlook, Verdict};
 use crate::validate::{ValidatedCluster, validate};
 
 /// A pod that does not start changes nothing that is watched.
 const RECHECK_WHILE_RUNNING: Duration = Duration::from_secs(5);
 /// Bounds how late a change of the cluster, a failing archiver, or a backup that has become stale is seen.
 const RECHECK_AT_REST: Duration = Duration::from_secs(15);
+
+const WAITING: &str = "WaitingForCluster";
 
 /// A cluster that has data to back up.
 struct Source {
@@ -74,7 +79,7 @@ impl Source {
             cluster,
             cluster_id,
             image,
-            is_suspended: resource.spec.suspend,
+            is_suspended: resource.spec.suspend || resource.spec.replicas == 0,
             recording: (status.conditions.into_iter())
                 .find(|condition| condition.type_ == ConditionType::ChangesRecorded.as_str()),
             archived_until: status.archived_until,
@@ -113,7 +118,12 @@ fn as_it_serves(resource: &KotobaCluster, recipe: Recipe) -> KotobaCluster {
             requests: amounts(recipe.compute.requests),
             limits: amounts(recipe.compute.limits),
         },
-        storage: resource.spec.storage.clone(),
+        common_metadata: resource.spec.common_metadata.clone(),
+        storage: Storage {
+            size: (status.and_then(|status| status.storage_size.clone())).unwrap_or(resource.spec.storage.size.clone()),
+            max_size: None,
+            ..resource.spec.storage.clone()
+        },
         ..KotobaClusterSpec::default()
     };
     KotobaCluster {
@@ -124,6 +134,22 @@ fn as_it_serves(resource: &KotobaCluster, recipe: Recipe) -> KotobaCluster {
         spec,
         status: None,
     }
+}
+
+/// Returns the condition `Stalled` of a backup or a schedule that waits for its cluster in vain.
+async fn stalled_by_cluster(
+    context: &Context,
+    (namespace, cluster): (&str, &str),
+    ready: &Verdict,
+    before: &[Condition],
+) -> Result<Option<Verdict>, Error> {
+    if ready.reason != WAITING {
+        return Ok(None);
+    }
+    let cluster = get::<KotobaCluster>(&context.client, namespace, cluster).await?;
+    let now = Timestamp::now();
+    let stalled = Outlook::of(cluster.as_ref(), now).judge(ready, before, now);
+    Ok(Some(stalled).filter(|stalled| stalled.status == ConditionStatus::True))
 }
 
 /// On the heap, as the pass over a cluster.

@@ -7,7 +7,7 @@ use kube::runtime::controller::Action;
 use kube::{Resource, ResourceExt};
 
 use super::archive::keep_archiver;
-use super::{RECHECK_AT_REST, RECHECK_WHILE_RUNNING, Source, in_time};
+use super::{RECHECK_AT_REST, RECHECK_WHILE_RUNNING, Source, WAITING, in_time, stalled_by_cluster};
 use crate::apply::{Refusals, apply_or_delete, create, delete_job, write_status_of};
 use crate::build::job::{ARCHIVE, BACKUP, DRILL, replacement};
 use crate::crd::{
@@ -16,7 +16,7 @@ use crate::crd::{
 use crate::names::JOB_OF_LABEL;
 use crate::observe::{Backups, Run, SeenJob, get, is_orphan_of, read_jobs};
 use crate::reconcile::{Context, Error, now, still_leading};
-use crate::status::{Protection, REFUSED, Verdict};
+use crate::status::{Protection, REFUSED, Verdict, recheck_when_idle};
 
 pub async fn reconcile_schedule(schedule: Arc<KotobaBackupSchedule>, context: Arc<Context>) -> Result<Action, Error> {
     in_time(pass(
@@ -55,7 +55,7 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
     schedule.spec.suspend |= source.as_ref().is_ok_and(|source| source.is_suspended);
     let ready = match &source {
         Ok(source) => write_cron_jobs(&schedule, source, status.last_backup.as_ref(), context).await?,
-        Err(missing) => Verdict::no("WaitingForCluster", missing),
+        Err(missing) => Verdict::no(WAITING, missing),
     };
     if ready.status == ConditionStatus::False && ready.reason != "Suspended" {
         status.backup_failure = Some(ready.message.clone());
@@ -68,7 +68,12 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
     ))
     .await?;
     let is_archive_starting = archiving.as_ref().is_some_and(|verdict| verdict.reason == "Starting");
-    let status = with_conditions(&schedule, status, (ready, archiving), source.as_ref().ok());
+    let stalled = if [REFUSED, "Suspended"].contains(&ready.reason) {
+        Some(Verdict::yes(ready.reason, ready.message.clone()))
+    } else {
+        stalled_by_cluster(context, (namespace, &schedule.spec.cluster), &ready, &before.conditions).await?
+    };
+    let status = with_conditions(&schedule, status, (ready, archiving, stalled), source.as_ref().ok());
     if status != before {
         let version = schedule.resource_version().unwrap_or_default();
         write_status_of::<KotobaBackupSchedule>(&context.client, (namespace, name), &version, &status).await?;
@@ -89,7 +94,7 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
     }
     let is_at_rest = source.is_ok() && !is_archive_starting && jobs.iter().all(|job| job.run.has_ended());
     Ok(Action::requeue(if is_at_rest {
-        RECHECK_AT_REST
+        recheck_when_idle(&status.conditions, now().0, RECHECK_AT_REST)
     } else {
         RECHECK_WHILE_RUNNING
     }))
@@ -181,7 +186,7 @@ async fn write_cron_jobs(
 fn with_conditions(
     schedule: &KotobaBackupSchedule,
     status: KotobaBackupScheduleStatus,
-    (ready, archiving): (Verdict, Option<Verdict>),
+    (ready, archiving, stalled): (Verdict, Option<Verdict>, Option<Verdict>),
     source: Option<&Source>,
 ) -> KotobaBackupScheduleStatus {
     let (now, generation) = (now(), schedule.metadata.generation.unwrap_or_default());
@@ -201,7 +206,6 @@ fn with_conditions(
         cluster_id: cluster_id.map(String::as_str),
         now: now.0,
     };
-    let stalled = (ready.reason == REFUSED).then(|| Verdict::yes(REFUSED, ready.message.clone()));
     let conditions = [
         (ConditionType::Ready, ready),
         (ConditionType::BackupFresh, protection.fresh()),

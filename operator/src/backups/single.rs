@@ -6,9 +6,11 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::ResourceExt;
 use kube::runtime::controller::Action;
 
-use super::{RECHECK_WHILE_RUNNING, Source, in_time};
+use super::{RECHECK_WHILE_RUNNING, Source, WAITING, in_time, stalled_by_cluster};
 use crate::apply::{create, delete_job, write_status_of};
-use crate::crd::{BackupReport, ConditionStatus, ConditionType, KotobaBackup, KotobaBackupStatus, set_conditions};
+use crate::crd::{
+    BackupReport, ConditionStatus, ConditionType, KotobaBackup, KotobaBackupStatus, condition_of, set_conditions,
+};
 use crate::observe::{Run, SeenJob, get, read_jobs};
 use crate::reconcile::{Context, Error, now, still_leading};
 use crate::refusal::words;
@@ -39,6 +41,7 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
         status = advance(&backup, job.as_ref(), namespace, context).await?;
     }
     add_aliases(&mut status.conditions);
+    Box::pin(note_hopeless_wait(&backup, &mut status.conditions, context)).await?;
     if Some(&status) != backup.status.as_ref() {
         let version = backup.resource_version().unwrap_or_default();
         write_status_of::<KotobaBackup>(&context.client, (namespace, name), &version, &status).await?;
@@ -63,6 +66,26 @@ fn add_aliases(conditions: &mut Vec<Condition>) {
             ..original
         }));
     }
+}
+
+/// A backup that waits for its cluster in vain has not failed, but a tool should not wait for it.
+async fn note_hopeless_wait(
+    backup: &KotobaBackup,
+    conditions: &mut Vec<Condition>,
+    context: &Context,
+) -> Result<(), Error> {
+    let Some(waiting) = condition_of(conditions, ConditionType::Ready).filter(|ready| ready.reason == WAITING) else {
+        return Ok(());
+    };
+    let ready = Verdict::no(WAITING, &waiting.message);
+    let cluster = (&*backup.namespace().unwrap_or_default(), backup.spec.cluster.as_str());
+    if let Some(stalled) = stalled_by_cluster(context, cluster, &ready, conditions).await? {
+        let before = backup.status.as_ref().map_or(&[][..], |status| &status.conditions);
+        let stalled = stalled.into_condition(ConditionType::Stalled, backup.metadata.generation.unwrap_or_default());
+        conditions.retain(|condition| condition.type_ != stalled.type_);
+        conditions.extend(set_conditions(before, vec![stalled], &now()));
+    }
+    Ok(())
 }
 
 async fn advance(
@@ -130,7 +153,7 @@ async fn begin(backup: &KotobaBackup, namespace: &str, context: &Context) -> Res
             ));
         }
         Ok(source) => source,
-        Err(missing) => return Ok(Verdict::no("WaitingForCluster", missing)),
+        Err(missing) => return Ok(Verdict::no(WAITING, missing)),
     };
     still_leading(context)?;
     let job = source.jobs(context).backup(backup);

@@ -2,8 +2,8 @@
 
 use k8s_openapi::api::core::v1::{Service, ServicePort, ServiceSpec};
 
+use super::metadata_with;
 use super::peer_service::port;
-use super::{metadata, with};
 use crate::crd::Expose;
 use crate::names::{BALANCER_CLASS_ANNOTATION, BOLT_PORT, CLIENT_PORT, HTTP_PORT};
 use crate::validate::ValidatedCluster;
@@ -14,7 +14,7 @@ pub(super) fn build(cluster: &ValidatedCluster, is_closed: bool) -> Service {
         ..port("http", HTTP_PORT)
     };
     Service {
-        metadata: with(metadata(cluster, &cluster.name.name), &cluster.service.metadata),
+        metadata: metadata_with(cluster, &cluster.name.name, &cluster.service.metadata),
         spec: Some(spec(
             cluster,
             is_closed,
@@ -32,9 +32,10 @@ pub(super) fn external(cluster: &ValidatedCluster, expose: &Expose, is_closed: b
         node_port,
         ..port(name, number)
     });
-    let mut own = metadata(cluster, &cluster.name.external_service());
+    let mut own = metadata_with(cluster, &cluster.name.external_service(), &expose.metadata);
     if let Some(class) = &expose.load_balancer_class {
-        own.annotations = Some([(BALANCER_CLASS_ANNOTATION.to_owned(), class.clone())].into());
+        let annotations = own.annotations.get_or_insert_default();
+        annotations.insert(BALANCER_CLASS_ANNOTATION.to_owned(), class.clone());
     }
     let spec = ServiceSpec {
         load_balancer_class: expose.load_balancer_class.clone(),
@@ -44,7 +45,7 @@ pub(super) fn external(cluster: &ValidatedCluster, expose: &Expose, is_closed: b
         ..spec(cluster, is_closed, ports.into())
     };
     Service {
-        metadata: with(own, &expose.metadata),
+        metadata: own,
         spec: Some(spec),
         ..Service::default()
     }

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use super::pod::{as_typed, container_security, mount, pod_security, resources, tls_volume};
 use super::with;
-use crate::crd::{Drill, JobOptions, KotobaBackup, KotobaBackupSchedule, Recovery, Store};
+use crate::crd::{Drill, JobOptions, KotobaBackup, KotobaBackupSchedule, Metadata, Recovery, Store};
 use crate::names::{
     BACKUP_KEYS, CLIENT_PORT, CONTAINER, GENERATION_ANNOTATION, JOB_OF_LABEL, OPERATOR, OWNER_LABEL,
     POD_DIGEST_ANNOTATION, SCHEDULE_LABEL, TASK_LABEL, TEMPLATE_DIGEST_ANNOTATION, TLS_DIRECTORY, TLS_VOLUME,
@@ -132,9 +132,12 @@ impl Jobs<'_> {
             format!("--dir={SCRATCH_DIRECTORY}"),
         ];
         let task = Task::of(DRILL, schedule, (&spec.store, &spec.job), arguments.into());
-        let claim = self.scratch_claim(drill.storage_size.as_ref());
+        let mut claim = json!({ "spec": self.scratch_claim(drill.storage_size.as_ref()) });
+        if !self.cluster.common_metadata.is_empty() {
+            claim["metadata"] = json!(self.cluster.common_metadata);
+        }
         let mut pod = self.pod(&task);
-        let volume = json!({ "ephemeral": { "volumeClaimTemplate": { "spec": claim } } });
+        let volume = json!({ "ephemeral": { "volumeClaimTemplate": claim } });
         add_volume(&mut pod, "scratch", volume, SCRATCH_DIRECTORY, false);
         pod.containers[0].resources = Some(
             spec.job
@@ -234,7 +237,7 @@ impl Jobs<'_> {
                 i64::from(task.options.deadline_hours.unwrap_or(DEFAULT_DEADLINE_HOURS)) * 3_600,
             ),
             template: PodTemplateSpec {
-                metadata: Some(with(self.metadata(task), &task.options.metadata)),
+                metadata: Some(self.metadata_with(task, &task.options.metadata)),
                 spec: Some(pod),
             },
             ..JobSpec::default()
@@ -251,6 +254,10 @@ impl Jobs<'_> {
     }
 
     fn metadata(&self, task: &Task) -> ObjectMeta {
+        self.metadata_with(task, &Metadata::default())
+    }
+
+    fn metadata_with(&self, task: &Task, added: &Metadata) -> ObjectMeta {
         let labels = [
             ("app.kubernetes.io/name", "kotoba"),
             ("app.kubernetes.io/component", task.name),
@@ -259,14 +266,15 @@ impl Jobs<'_> {
             (OWNER_LABEL, &task.owner.uid),
             (TASK_LABEL, task.name),
         ];
-        ObjectMeta {
+        let own = ObjectMeta {
             labels: Some(labels.map(|(key, value)| (key.to_owned(), value.to_owned())).into()),
             annotations: Some(BTreeMap::from([(
                 GENERATION_ANNOTATION.to_owned(),
                 task.generation.to_string(),
             )])),
             ..ObjectMeta::default()
-        }
+        };
+        with(with(own, added), &self.cluster.common_metadata)
     }
 
     fn pod(&self, task: &Task) -> PodSpec {
@@ -380,13 +388,15 @@ impl Jobs<'_> {
                 value_from: None,
             })
         };
+        // Of two variables with one name, the later one counts.
+        let of_user = (task.options.env.iter()).map(|(name, value)| (name.as_str(), Some(value.clone())));
         let usual = || -> ResourceRequirements { typed(json!({ "requests": { "cpu": "100m", "memory": "256Mi" } })) };
         Container {
             name: CONTAINER.to_owned(),
             image: Some(self.image.to_owned()),
             image_pull_policy: Some(self.cluster.image_pull_policy.as_str().to_owned()),
             args: Some(arguments.map(as_typed).collect()),
-            env: Some(variables.into_iter().filter_map(variable).collect()),
+            env: Some(of_user.chain(variables).filter_map(variable).collect()),
             env_from: store
                 .secret
                 .as_ref()

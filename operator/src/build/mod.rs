@@ -133,7 +133,7 @@ fn is_locked(observed: &Observed) -> bool {
 }
 
 /// Adds the labels and annotations of the spec, where the operator has none of that key.
-fn with(mut own: ObjectMeta, added: &Metadata) -> ObjectMeta {
+pub(crate) fn with(mut own: ObjectMeta, added: &Metadata) -> ObjectMeta {
     for (own, added) in [
         (&mut own.labels, &added.labels),
         (&mut own.annotations, &added.annotations),
@@ -149,13 +149,19 @@ fn with(mut own: ObjectMeta, added: &Metadata) -> ObjectMeta {
 
 /// Name, labels and owner, so that everything but the disks and the Secrets goes when the resource goes.
 fn metadata(cluster: &ValidatedCluster, name: &str) -> ObjectMeta {
-    ObjectMeta {
+    metadata_with(cluster, name, &Metadata::default())
+}
+
+/// The labels and annotations in `added` take precedence over `spec.commonMetadata`.
+fn metadata_with(cluster: &ValidatedCluster, name: &str, added: &Metadata) -> ObjectMeta {
+    let own = ObjectMeta {
         name: Some(name.to_owned()),
         namespace: Some(cluster.name.namespace.clone()),
         labels: Some(cluster.name.labels()),
         owner_references: Some(vec![cluster.owner.clone()]),
         ..ObjectMeta::default()
-    }
+    };
+    with(with(own, added), &cluster.common_metadata)
 }
 
 fn selector(cluster: &ValidatedCluster) -> LabelSelector {

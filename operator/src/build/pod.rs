@@ -24,6 +24,8 @@ use crate::names::{
     BOLT_PORT, CLIENT_PORT, CONTAINER, DATA_DIRECTORY, DATA_VOLUME, HTTP_PORT, PEER_PORT, RECIPE_ANNOTATION,
     RESTART_ANNOTATION, TLS_DIRECTORY, TLS_VOLUME,
 };
+use crate::observe::Observed;
+use crate::plan::users_certificate;
 use crate::platform::Platform;
 use crate::recipe::{Compute, Recipe};
 use crate::validate::ValidatedCluster;
@@ -54,14 +56,22 @@ pub(super) struct PodGroup {
 }
 
 impl PodGroup {
-    /// Without regions, drivers keep to the client Service.
-    pub fn of_members(cluster: &ValidatedCluster, uncounted_slots: &[u32]) -> Self {
+    pub fn of_members(cluster: &ValidatedCluster, observed: &Observed, uncounted_slots: &[u32]) -> Self {
         let counted = LabelSelectorRequirement {
             key: "statefulset.kubernetes.io/pod-name".to_owned(),
             operator: "NotIn".to_owned(),
             values: Some(uncounted_slots.iter().map(|slot| cluster.name.pod(*slot)).collect()),
         };
         let regions = cluster.topology.of_pods().regions;
+        // Drivers keep to the client Service if the user's own certificate lacks the names of the pods.
+        let pod_host = format!(
+            "{}.{}.{}.svc",
+            cluster.name.pod(0),
+            cluster.name.peer_service(),
+            cluster.name.namespace
+        );
+        let covers_pods = users_certificate(cluster, observed)
+            .is_none_or(|own| own.is_ok_and(|own| kotoba_tls::covers(&own.certificate, &pod_host)));
         PodGroup {
             labels: cluster.name.labels(),
             selector: LabelSelector {
@@ -70,7 +80,7 @@ impl PodGroup {
             },
             readiness_path: "/readyz?in-sync",
             peer_service: cluster.name.peer_service(),
-            inside_service: (!regions.is_empty()).then(|| cluster.name.name.clone()),
+            inside_service: (covers_pods || !regions.is_empty()).then(|| cluster.name.name.clone()),
             regions,
         }
     }

@@ -123,10 +123,15 @@ fn set(
         overlay: group.overlay.clone(),
         ..cluster.clone()
     };
-    let recipe = Recipe::of(as_group, stateful_set::image(cluster, observed), group.compute.clone());
+    let seen = observed.read_replicas.sets.get(&group.object_name);
+    let of_pod =
+        || (group.pods()).find_map(|pod| observed.read_replicas.slots.get(&pod)?.pod.as_ref()?.recipe.as_ref());
+    let running = seen.and_then(|set| set.recipe.as_ref()).or_else(of_pod);
+    let running = running.filter(|_| group.memory_is_default);
+    let compute = stateful_set::with_former_memory(&group.compute, &cluster.config, running);
+    let recipe = Recipe::of(as_group, stateful_set::image(cluster, observed), compute);
     let mut variables = stateful_set::security(cluster, observed, plan);
     variables.push(("KOTOBA_READ_REPLICA", "true".to_owned()));
-    let seen = observed.read_replicas.sets.get(&group.object_name);
     let claim = || {
         vec![stateful_set::claim(
             as_group,

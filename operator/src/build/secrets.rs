@@ -15,9 +15,10 @@ use kotoba_tls::{Authority, Error, Identity, Pair, certificates_in, is_issued_by
 use rand::distr::{Alphanumeric, SampleString};
 
 use super::metadata;
+use crate::crd::Metadata;
 use crate::names::{AUTHORITY_KEYS, BACKUP_KEYS, GENERATED_ANNOTATION, OPERATOR_KEYS, PASSWORD_KEY, ROTATE_ANNOTATION};
 use crate::observe::{Observed, Origin, SeenSecret, password_digest};
-use crate::plan::{CertificateStep, NewPassword, Plan, hosts, is_due, users_certificate};
+use crate::plan::{CertificateStep, NewPassword, Plan, hosts, is_due, retired_authorities, users_certificate};
 use crate::validate::ValidatedCluster;
 
 /// 190 bits.
@@ -35,7 +36,7 @@ pub struct Secrets {
     /// In this order. One that was seen has its resource version, so that a stale pass overwrites no key.
     pub secrets: Vec<Secret>,
     pub ca_map: Option<ConfigMap>,
-    /// Secrets whose content stays, and whose owners change.
+    /// Secrets whose content stays, and whose owners, labels or annotations change.
     pub owners: Vec<NewOwners>,
 }
 
@@ -44,6 +45,8 @@ pub struct NewOwners {
     pub secret: String,
     pub version: String,
     pub owners: Vec<OwnerReference>,
+    /// These labels and annotations are added.
+    pub metadata: Metadata,
 }
 
 struct Builder<'a> {
@@ -62,7 +65,10 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan) -> Re
         built,
     };
     if let Some((authority, data)) = builder.certificates(&plan.certificates)? {
-        let trusted = observed.secrets.trusted_by_clients(cluster, &data[CA]);
+        let mut trusted = observed.secrets.trusted_by_clients(cluster, &data[CA]);
+        let mut retired = retired_authorities(cluster, observed);
+        retired.retain(|ca| !trusted.contains(ca));
+        trusted.extend(retired);
         // Until then not all members would take its certificates.
         let are_issued = |certificate: &String| is_issued_by(certificate, authority.certificate());
         if data.get(MEMBER[0]).is_some_and(are_issued) {
@@ -82,7 +88,8 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan) -> Re
             (PASSWORD_KEY.to_owned(), password),
         ];
         // The type cannot be changed later, and a Secret that is applied over this one most likely has the default type.
-        builder.add(secret, "Opaque", data.into()).metadata.annotations = Some([annotation].into());
+        let metadata = &mut builder.add(secret, "Opaque", data.into()).metadata;
+        metadata.annotations.get_or_insert_default().extend([annotation]);
     }
     builder.change_owners();
     Ok(builder.built)
@@ -125,7 +132,10 @@ impl Builder<'_> {
         put(&mut data, AUTHORITY_KEYS, authority.to_pair());
         let asked = self.cluster.security.rotation.clone();
         let secret = self.add(&self.cluster.name.authority_secret(), "Opaque", data);
-        secret.metadata.annotations = asked.map(|asked| [(ROTATE_ANNOTATION.to_owned(), asked)].into());
+        if let Some(asked) = asked {
+            let annotations = secret.metadata.annotations.get_or_insert_default();
+            annotations.insert(ROTATE_ANNOTATION.to_owned(), asked);
+        }
         Ok(authority)
     }
 
@@ -202,11 +212,14 @@ impl Builder<'_> {
                 Origin::Replaced => seen.owners.iter().filter(|owner| !is_ours(owner)).cloned().collect(),
             };
             let is_written = |secret: &Secret| secret.metadata.name.as_ref() == Some(name);
-            if owners != seen.owners && !self.built.secrets.iter().any(is_written) {
+            let metadata = self.cluster.common_metadata.clone();
+            let is_current = owners == seen.owners && seen.metadata.contains(&metadata);
+            if !is_current && !self.built.secrets.iter().any(is_written) {
                 self.built.owners.push(NewOwners {
                     secret: name.clone(),
                     version: seen.version.clone(),
                     owners,
+                    metadata,
                 });
             }
         }

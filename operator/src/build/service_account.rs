@@ -2,12 +2,12 @@
 
 use k8s_openapi::api::core::v1::ServiceAccount;
 
-use super::{metadata, with};
+use super::metadata_with;
 use crate::validate::ValidatedCluster;
 
 pub(super) fn build(cluster: &ValidatedCluster) -> ServiceAccount {
     ServiceAccount {
-        metadata: with(metadata(cluster, &cluster.name.name), &cluster.service_account),
+        metadata: metadata_with(cluster, &cluster.name.name, &cluster.service_account),
         automount_service_account_token: Some(false),
         ..ServiceAccount::default()
     }

@@ -16,13 +16,13 @@ use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
 use super::{metadata, pod, selector, with};
-use crate::crd::{MemberTls, Role};
+use crate::crd::{Config, MemberTls, Role};
 use crate::names::{DATA_VOLUME, TLS_DIRECTORY};
 use crate::observe::Observed;
 use crate::plan::Plan;
 use crate::platform::Platform;
 use crate::recipe::{Compute, Recipe};
-use crate::validate::{FIRST_DEFAULT_MEMORY, ValidatedCluster};
+use crate::validate::{FIRST_DEFAULT_MEMORY, PLANNED_MEMORY_MIB, ValidatedCluster, former_default_memory, quantity};
 
 pub(super) fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platform: &Platform) -> StatefulSet {
     let spec = StatefulSetSpec {
@@ -40,10 +40,14 @@ pub(super) fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan
         }),
         template: pod::template(
             cluster,
-            &pod::PodGroup::of_members(cluster, &plan.uncounted_slots),
+            &pod::PodGroup::of_members(cluster, observed, &plan.uncounted_slots),
             &recipe(cluster, observed),
             platform,
-            security(cluster, observed, plan),
+            Vec::from_iter(
+                security(cluster, observed, plan)
+                    .into_iter()
+                    .chain(planned_memory(cluster)),
+            ),
         ),
         volume_claim_templates: Some(vec![claim_template(cluster, observed)]),
         ..StatefulSetSpec::default()
@@ -98,8 +102,16 @@ pub(super) fn recipe(cluster: &ValidatedCluster, observed: &Observed) -> Recipe 
     Recipe::of(cluster, image(cluster, observed), compute(cluster, observed))
 }
 
-/// A cluster that runs with the memory of the first release keeps it until its spec names some: more might not fit its
-/// Kubernetes nodes, and a newer operator changes no pod.
+/// A member without a limit cannot see its request. It plans with three quarters of a large one, from its next start on.
+fn planned_memory(cluster: &ValidatedCluster) -> Option<(&'static str, String)> {
+    let request_bytes = quantity(cluster.compute.requests.get("memory")?)?;
+    let planned_mib = (request_bytes * 0.75 / f64::from(1 << 20)) as i64;
+    let is_decided = cluster.memory_is_default
+        || cluster.compute.limits.contains_key("memory")
+        || cluster.config.memory_mib.is_some();
+    (!is_decided && planned_mib > PLANNED_MEMORY_MIB).then(|| ("KOTOBA_MEMORY_MIB", planned_mib.to_string()))
+}
+
 fn compute(cluster: &ValidatedCluster, observed: &Observed) -> Compute {
     let of_set = observed.stateful_set.as_ref().and_then(|set| set.recipe.as_ref());
     let of_pod = || {
@@ -108,13 +120,21 @@ fn compute(cluster: &ValidatedCluster, observed: &Observed) -> Compute {
             .values()
             .find_map(|slot| slot.pod.as_ref()?.recipe.as_ref())
     };
-    let running = of_set
-        .or_else(of_pod)
-        .and_then(|recipe| recipe.compute.requests.get("memory"));
-    let mut compute = cluster.compute.clone();
-    if let Some(kept) = running.filter(|memory| cluster.memory_is_default && *memory == FIRST_DEFAULT_MEMORY) {
-        compute.requests.insert("memory".to_owned(), kept.clone());
-    }
+    let running = of_set.or_else(of_pod).filter(|_| cluster.memory_is_default);
+    with_former_memory(&cluster.compute, &cluster.config, running)
+}
+
+/// Pods that run with the default request of an earlier release keep it until the spec names one. More might not fit their
+/// Kubernetes nodes, and a newer operator changes no pod.
+pub(super) fn with_former_memory(wanted: &Compute, config: &Config, running: Option<&Recipe>) -> Compute {
+    let kept = running.and_then(|recipe| match recipe.compute.requests.get("memory")? {
+        memory if memory == FIRST_DEFAULT_MEMORY => Some(memory.clone()),
+        memory => (*memory == former_default_memory(&recipe.config)).then(|| former_default_memory(config)),
+    });
+    let mut compute = wanted.clone();
+    compute
+        .requests
+        .extend(kept.map(|memory| ("memory".to_owned(), memory)));
     compute
 }
 
@@ -136,7 +156,19 @@ fn claim_template(cluster: &ValidatedCluster, observed: &Observed) -> Persistent
         .stateful_set
         .as_ref()
         .map_or(&cluster.storage_class, |set| &set.claim_class);
-    claim(cluster, cluster.name.selector(), size, class.clone())
+    let mut template = claim(cluster, cluster.name.selector(), size, class.clone());
+    if let Some(present) = observed
+        .stateful_set
+        .as_ref()
+        .and_then(|set| set.claim_metadata.as_ref())
+    {
+        let name = ObjectMeta {
+            name: template.metadata.name,
+            ..ObjectMeta::default()
+        };
+        template.metadata = with(name, present);
+    }
+    template
 }
 
 pub(super) fn claim(
@@ -151,7 +183,7 @@ pub(super) fn claim(
         ..ObjectMeta::default()
     };
     PersistentVolumeClaim {
-        metadata: with(own, &cluster.claim_template.metadata),
+        metadata: with(with(own, &cluster.claim_template.metadata), &cluster.common_metadata),
         spec: Some(PersistentVolumeClaimSpec {
             access_modes: Some(vec!["ReadWriteOnce".to_owned()]),
             storage_class_name: class,

@@ -30,11 +30,12 @@ pub enum ConditionType {
     Writable,
     SurvivesZoneLoss,
     TokensAccepted,
+    ReplicasFollowed,
 }
 
 impl ConditionType {
     /// All of them, in the order they are shown in.
-    pub const ALL: [ConditionType; 25] = [
+    pub const ALL: [ConditionType; 26] = [
         ConditionType::Ready,
         ConditionType::Available,
         ConditionType::Progressing,
@@ -60,6 +61,7 @@ impl ConditionType {
         ConditionType::Writable,
         ConditionType::SurvivesZoneLoss,
         ConditionType::TokensAccepted,
+        ConditionType::ReplicasFollowed,
     ];
 
     pub fn as_str(self) -> &'static str {
@@ -89,6 +91,7 @@ impl ConditionType {
             ConditionType::Writable => "Writable",
             ConditionType::SurvivesZoneLoss => "SurvivesZoneLoss",
             ConditionType::TokensAccepted => "TokensAccepted",
+            ConditionType::ReplicasFollowed => "ReplicasFollowed",
         }
     }
 }

@@ -42,7 +42,7 @@ pub struct KotobaDatabaseSpec {
     pub name: Option<String>,
 
     /// What happens to the database when this resource is deleted. Retain keeps it, and Delete drops it. A database that
-    /// this resource has not created is always kept. Default Retain.
+    /// this resource has not created is always kept, and so is one whose resource is deleted while no operator runs. Default Retain.
     #[serde(default)]
     pub deletion_policy: DeletionPolicy,
 }
@@ -66,7 +66,7 @@ pub struct KotobaDatabaseStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster_id: Option<String>,
 
-    /// The condition Ready.
+    /// The conditions Ready and Stalled.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 10))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]

@@ -32,7 +32,8 @@ pub use network::{
 };
 pub use read_replicas::{ReadReplicaStorage, ReadReplicas};
 pub use security::{
-    Access, ClientTlsMode, ClientsTls, MemberTls, PasswordChange, Role, SecuritySummary, Tls, TokenIssuer, User,
+    Access, AdmittedNamespace, ClientTlsMode, ClientsTls, MemberTls, PasswordChange, Role, SecuritySummary, Tls,
+    TokenIssuer, User,
 };
 pub use spec::{
     Finalize, KotobaCluster, KotobaClusterSpec, PullPolicy, Reclaim, ReclaimPolicy, Replacement, ReplacementMode,
@@ -41,7 +42,7 @@ pub use spec::{
 pub use status::{
     AppliedScale, BlockedBy, Bootstrap, BootstrapState, Connection, ExternalConnection, Health, KotobaClusterStatus,
     MemberState, MemberSummary, NOT_OBSERVED, Operation, OperationType, PartitionSummary, Progress,
-    ReadReplicaConnection, UpgradeSummary,
+    ReadReplicaConnection, UpgradeSummary, Work,
 };
 pub use store::{
     BackupReport, BackupSummary, BootstrapOptions, JobOptions, Recovery, RecoveryState, RecoveryStatus, Store,

@@ -20,6 +20,12 @@ pub struct ReadReplicas {
     #[schemars(range(min = 0, max = 16))]
     pub replicas: i32,
 
+    /// If set, an autoscaler may scale the StatefulSet of the group between replicas and this number. By default, the
+    /// operator takes such a change back.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 16))]
+    pub max_replicas: Option<i32>,
+
     /// Region in which the pods run, as the label topology.regionKey of the Kubernetes nodes names it. By default they
     /// may run in any region.
     #[serde(default, skip_serializing_if = "Option::is_none")]

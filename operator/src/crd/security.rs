@@ -7,6 +7,9 @@ use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::JobOptions;
+use super::database::DATABASE_NAME;
+
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 pub struct Tls {
     /// The certificate that is presented to clients, and whether clients must use TLS.
@@ -69,6 +72,23 @@ pub struct Access {
     #[schemars(length(max = 8))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
     pub issuers: Vec<TokenIssuer>,
+
+    /// The other namespaces in which a KotobaUser may name this cluster. By default there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 256))]
+    #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
+    pub namespaces: Vec<AdmittedNamespace>,
+}
+
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
+pub struct AdmittedNamespace {
+    /// The name of the namespace.
+    #[schemars(length(max = 63), regex(pattern = "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"))]
+    pub name: String,
+
+    /// The databases for which the KotobaUser resources of that namespace may have grants.
+    #[schemars(length(min = 1, max = 64), inner(length(max = 63), pattern(DATABASE_NAME)))]
+    pub databases: Vec<String>,
 }
 
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
@@ -102,6 +122,10 @@ pub struct TokenIssuer {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub ca_config_map: Option<String>,
+
+    /// Options for the pod that fetches the keys. By default, it requests 10m of CPU and 32Mi of memory.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub job: Option<JobOptions>,
 }
 
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]

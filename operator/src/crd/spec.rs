@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 
 use super::templates::free_object;
 use super::{
-    Access, BootstrapOptions, ClaimTemplate, Config, DisruptionBudgetOptions, Expose, KotobaClusterStatus,
+    Access, BootstrapOptions, ClaimTemplate, Config, DisruptionBudgetOptions, Expose, KotobaClusterStatus, Metadata,
     NetworkPolicyOptions, ReadReplicas, ServiceAccountOptions, ServiceOptions, Tls,
 };
 
@@ -105,9 +105,9 @@ fn quantity_schema() -> Value {
 )]
 #[serde(rename_all = "camelCase")]
 #[x_kube(
-    validation = Rule::new("!has(self.replicationFactor) || self.replicationFactor <= self.replicas || (has(self.autoScale) && self.autoScale)")
+    validation = Rule::new("!has(self.replicationFactor) || self.replicas == 0 || self.replicationFactor <= self.replicas || (has(self.autoScale) && self.autoScale)")
         .message("replicationFactor cannot be above replicas, because each copy needs a member of its own: lower replicationFactor first, or raise replicas"),
-    validation = Rule::new("!has(self.topology) || !has(self.topology.regions) || size(self.topology.regions) <= self.replicas")
+    validation = Rule::new("!has(self.topology) || !has(self.topology.regions) || self.replicas == 0 || size(self.topology.regions) <= self.replicas")
         .message("replicas cannot be below the number of topology.regions, because each region needs a member"),
     validation = Rule::new("!has(self.topology) || !has(self.topology.regions) || (has(self.replicationFactor) && !(has(self.autoScale) && self.autoScale) ? self.replicationFactor >= size(self.topology.regions) && (self.replicationFactor != 4 || size(self.topology.regions) == 4) : size(self.topology.regions) <= 3)")
         .message("each of topology.regions needs a copy of every partition, and none may hold half of the copies: set replicationFactor to at least the number of regions, and not to 4 with three regions"),
@@ -117,9 +117,10 @@ fn quantity_schema() -> Value {
 pub struct KotobaClusterSpec {
     /// Number of members. A member is a database process with its own disk. Raising the number adds members and moves
     /// partitions to them. Lowering it drains and removes the members with the highest pod numbers, one at a time.
-    /// Raising it again keeps a member that has not been removed yet. Default 3.
+    /// Raising it again keeps a member that has not been removed yet. The value 0 suspends the cluster, and keeps all
+    /// members and their disks. An autoscaler cannot lower the number of copies. Default 3.
     #[serde(default = "default_replicas")]
-    #[schemars(range(min = 1, max = 100))]
+    #[schemars(range(min = 0, max = 100))]
     pub replicas: i32,
 
     /// Container image of the database. Default: the image that the operator was installed with.
@@ -177,13 +178,18 @@ pub struct KotobaClusterSpec {
     #[serde(default)]
     pub update: Update,
 
-    /// What happens when the disk of a member is lost.
+    /// What happens when the disk of a member is lost, or is on a Kubernetes node that is gone.
     #[serde(default)]
     pub replacement: Replacement,
 
     /// If true, all pods are stopped and their disks are kept. Setting it to false starts them again. Default false.
     #[serde(default)]
     pub suspend: bool,
+
+    /// Labels and annotations of every object that the operator creates for this cluster. A change recreates the pods one
+    /// at a time.
+    #[serde(default, skip_serializing_if = "Metadata::is_empty")]
+    pub common_metadata: Metadata,
 
     /// Additions to the pod of each member, with `metadata` and `spec` as in the template of a Deployment. The member's
     /// container is named kotoba. Values that the operator needs take precedence. A change recreates the pods one at a
@@ -283,12 +289,13 @@ impl Default for Update {
     }
 }
 
-/// What happens when a pod comes back with an empty disk where a member with data was.
+/// What happens when a member has lost its disk, or the Kubernetes node that held its volume.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Replacement {
     /// With Manual, you name the lost member in the annotation kotoba.dev/replace-member, or drain it. With Automatic,
-    /// a new member replaces it after afterSeconds. Default Manual.
+    /// a new member replaces it after afterSeconds, and members also leave the Kubernetes nodes that Karpenter or the
+    /// cluster autoscaler is about to remove. Default Manual.
     #[serde(default)]
     pub mode: ReplacementMode,
 
@@ -340,6 +347,8 @@ impl PullPolicy {
 #[x_kube(
     validation = Rule::new("isQuantity(self.size) && quantity(self.size).isGreaterThan(quantity('0'))")
         .message("storage.size must be a quantity above zero, for example 20Gi"),
+    validation = Rule::new("!has(self.maxSize) || (isQuantity(self.maxSize) && isQuantity(self.size) && quantity(self.maxSize).compareTo(quantity(self.size)) >= 0)")
+        .message("storage.maxSize must be a quantity of at least storage.size"),
     validation = Rule::new("has(self.claimTemplate) == has(oldSelf.claimTemplate) && (!has(self.claimTemplate) || self.claimTemplate == oldSelf.claimTemplate)")
         .message("storage.claimTemplate is fixed when the cluster is made: edit the claims themselves")
 )]
@@ -349,6 +358,16 @@ pub struct Storage {
     #[serde(default = "default_storage_size")]
     #[schemars(length(min = 1, max = 32))]
     pub size: String,
+
+    /// The limit up to which the volumes grow by themselves. They grow by half whenever a member has less than 30 % of
+    /// its volume left. The reached size is in status.storageSize. By default, the volumes do not grow by themselves.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 32))]
+    pub max_size: Option<String>,
+
+    /// If true, the members move to smaller volumes even if those would be more than half full. Default false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub force_shrink: bool,
 
     /// Storage class of the disk. Changing it moves the members to new volumes, one at a time. Default: the default
     /// class of the Kubernetes cluster.
@@ -369,6 +388,8 @@ impl Default for Storage {
     fn default() -> Self {
         Storage {
             size: default_storage_size(),
+            max_size: None,
+            force_shrink: false,
             storage_class_name: None,
             claim_template: None,
             reclaim: Reclaim::default(),
@@ -418,8 +439,8 @@ impl ReclaimPolicy {
 )]
 pub struct Resources {
     /// The resources that the scheduler reserves for a member. If a resource has a limit but no request, the limit is
-    /// requested. If it has neither, the request is 100m for cpu, and the size of the caches plus 192Mi for memory,
-    /// which is 768Mi by default.
+    /// requested. If it has neither, the request is 100m for cpu, and the memory that a member plans with,
+    /// which is 2Gi by default. A cluster that an earlier release created keeps its lower request.
     #[serde(default)]
     #[schemars(extend("maxProperties" = 10, "additionalProperties" = quantity_schema()))]
     pub requests: BTreeMap<String, IntOrString>,

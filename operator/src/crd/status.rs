@@ -59,6 +59,16 @@ pub struct KotobaClusterStatus {
     #[schemars(length(max = 500))]
     pub default_image: Option<String>,
 
+    /// The size that the volumes have reached. It is present only while spec.storage.maxSize is set.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 32))]
+    pub storage_size: Option<String>,
+
+    /// The activity of the members in copying, splitting, restoring and indexing data. It is absent while the cluster is
+    /// ready.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub work: Option<Work>,
+
     /// One entry for each pod name.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 200))]
@@ -120,6 +130,18 @@ pub struct KotobaClusterStatus {
     #[schemars(length(max = 30))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
     pub conditions: Vec<Condition>,
+}
+
+/// The evidence that long work advances.
+#[derive(KubeSchema, Clone, Debug, PartialEq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Work {
+    /// The sum of the members' counters of work. It has no unit.
+    pub counter: i64,
+    /// When the work was last seen to advance.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("description" = "When the work was last seen to advance."))]
+    pub advanced_at: Option<Time>,
 }
 
 /// The fields of the spec that decide the number of copies and of partitions.
@@ -214,7 +236,7 @@ pub struct MemberSummary {
     /// The state of the member, normally Joining, Active or Draining. Pending means that there is no process and no
     /// member yet. Unassigned means that the disk is empty and the process has not been added to the cluster. Removed
     /// means that the disk belongs to a removed member. Lost means that the disk is empty although it should hold a
-    /// member's data. Foreign means that the disk belongs to another cluster. Unknown means that the database did not
+    /// member's data, or that its Kubernetes node is gone. Foreign means that the disk belongs to another cluster. Unknown means that the database did not
     /// answer.
     pub state: MemberState,
 
@@ -255,7 +277,7 @@ pub enum MemberState {
     Draining,
     /// The slot has the disk of a member that was removed.
     Removed,
-    /// The slot has an empty disk, yet the database knows a member with data there.
+    /// The slot has an empty or a stranded disk, yet the database knows a member with data there.
     Lost,
     /// The disk holds a member of another cluster.
     Foreign,
@@ -342,10 +364,10 @@ pub struct Operation {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub progress: Option<Progress>,
 
-    /// When progress.done last increased. If it has not increased for ten minutes, and the operation is not waiting for
+    /// When the operation last advanced. If it has not advanced for ten minutes, and the operation is not waiting for
     /// a user, the condition Progressing has the reason Stalled.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("description" = "When progress.done last increased. If it has not increased for ten minutes, and the operation is not waiting for a user, the condition Progressing has the reason Stalled."))]
+    #[schemars(extend("description" = "When the operation last advanced. If it has not advanced for ten minutes, and the operation is not waiting for a user, the condition Progressing has the reason Stalled."))]
     pub progressed_at: Option<Time>,
 
     /// Number of replica moves that have not finished.

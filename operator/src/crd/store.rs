@@ -74,6 +74,11 @@ pub struct JobOptions {
     #[serde(default, skip_serializing_if = "Metadata::is_empty")]
     pub metadata: Metadata,
 
+    /// Environment variables of the pod, such as HTTPS_PROXY. The operator's own variables take precedence.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(extend("maxProperties" = 64))]
+    pub env: BTreeMap<String, String>,
+
     /// CPU and memory of the pod. By default, it requests 100m of CPU and 256Mi of memory, and a drill gets the
     /// resources of a member.
     #[serde(default, skip_serializing_if = "Option::is_none")]

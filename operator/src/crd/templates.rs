@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::KubeSchema;
 use schemars::{Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
@@ -23,6 +24,29 @@ pub struct Metadata {
 impl Metadata {
     pub fn is_empty(&self) -> bool {
         self.labels.is_empty() && self.annotations.is_empty()
+    }
+
+    pub fn of(object: &ObjectMeta) -> Self {
+        Metadata {
+            labels: object.labels.clone().unwrap_or_default(),
+            annotations: object.annotations.clone().unwrap_or_default(),
+        }
+    }
+
+    /// Returns whether this has all labels and annotations of `other`, with the same values.
+    pub fn contains(&self, other: &Metadata) -> bool {
+        let contains = |own: &BTreeMap<String, String>, other: &BTreeMap<String, String>| {
+            other.iter().all(|(key, value)| own.get(key) == Some(value))
+        };
+        contains(&self.labels, &other.labels) && contains(&self.annotations, &other.annotations)
+    }
+
+    /// Returns the labels and annotations whose keys `other` does not have.
+    pub fn without(&self, other: &Metadata) -> Metadata {
+        let mut rest = self.clone();
+        rest.labels.retain(|key, _| !other.labels.contains_key(key));
+        rest.annotations.retain(|key, _| !other.annotations.contains_key(key));
+        rest
     }
 }
 

@@ -20,13 +20,15 @@ const OBJECT_NAME: &str = r"^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$";
     shortname = "ku",
     category = "kotoba",
     derive = "PartialEq",
-    doc = "A user of a KotobaCluster. Deleting it removes the user and the generated Secrets.",
+    doc = "A user of a KotobaCluster. Deleting it removes the user and its certificate, and keeps the Secret of its password.",
     printcolumn(name = "Cluster", type_ = "string", json_path = ".spec.cluster"),
     printcolumn(name = "Ready", type_ = "string", json_path = r#".status.conditions[?(@.type=="Ready")].status"#),
     printcolumn(name = "Status", type_ = "string", json_path = r#".status.conditions[?(@.type=="Ready")].message"#),
     printcolumn(name = "Age", type_ = "date", json_path = ".metadata.creationTimestamp"),
     validation = Rule::new("size(self.metadata.name) <= 63").message("the name must have at most 63 characters"),
     validation = Rule::new("self.spec.cluster == oldSelf.spec.cluster").message("spec.cluster cannot be changed: create another KotobaUser"),
+    validation = Rule::new("has(self.spec.clusterNamespace) == has(oldSelf.spec.clusterNamespace) && (!has(self.spec.clusterNamespace) || self.spec.clusterNamespace == oldSelf.spec.clusterNamespace)")
+        .message("spec.clusterNamespace cannot be changed: create another KotobaUser"),
     validation = Rule::new("(has(self.spec.name) ? self.spec.name : self.metadata.name) == (has(oldSelf.spec.name) ? oldSelf.spec.name : oldSelf.metadata.name)")
         .message("a user cannot be renamed: create another KotobaUser")
 )]
@@ -36,9 +38,15 @@ const OBJECT_NAME: &str = r"^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$";
 #[x_kube(validation = Rule::new("!has(self.passwordSecret) || !has(self.certificateSecret) || self.passwordSecret != self.certificateSecret")
     .message("passwordSecret and certificateSecret must name different Secrets"))]
 pub struct KotobaUserSpec {
-    /// The name of a KotobaCluster in this namespace. It cannot be changed.
+    /// The name of a KotobaCluster. It cannot be changed.
     #[schemars(length(min = 1, max = 40), regex(pattern = r"^[a-z][-a-z0-9]*$"))]
     pub cluster: String,
+
+    /// The namespace of the cluster, whose spec.access.namespaces must admit the namespace of this resource. It cannot be
+    /// changed. Default: the namespace of this resource.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 63), regex(pattern = "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"))]
+    pub cluster_namespace: Option<String>,
 
     /// The name of the user. It starts with a letter or digit, and may also contain the characters `-_.@`. It cannot be
     /// changed. Default: the name of this resource.
@@ -113,7 +121,7 @@ pub struct KotobaUserStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
 
-    /// The condition Ready.
+    /// The conditions Ready and Stalled.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 10))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]

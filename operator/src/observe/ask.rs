@@ -192,6 +192,7 @@ fn process(peer_address: &str, answer: v1::WhoAmIResponse) -> Process {
         impairment: Some(answer.impairment).filter(|reason| !reason.is_empty()),
         is_isolated: answer.isolated,
         is_last_resort: answer.last_resort,
+        work_counter: answer.work_counter,
     })
 }
 
@@ -339,6 +340,7 @@ fn member(listed: v1::MemberStatus) -> Option<Member> {
         state,
         health,
         zone: listed.zone,
+        host: listed.host,
         replicas: listed.replicas,
         leaders: listed.leaders,
         drained: listed.drained,

@@ -15,13 +15,14 @@ mod read_replicas;
 mod refused;
 mod secrets;
 mod unbound;
+mod volumes;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::jiff::Timestamp;
 
 use crate::crd::{
-    ClientTlsMode, ExposeType, Health, KotobaClusterStatus, MemberState, RecoveryStatus, Role, UpgradeSummary,
+    ClientTlsMode, ExposeType, Health, KotobaClusterStatus, MemberState, Metadata, RecoveryStatus, Role, UpgradeSummary,
 };
 use crate::recipe::{Compute, Recipe};
 pub use api::{Error, get, list};
@@ -32,7 +33,7 @@ pub use migration::MigrationObjects;
 pub use owners::{is_orphan_of, owns_claims, takes_along};
 pub use read::{read_kubernetes, serving_recipe};
 pub use read_replicas::{ReadReplicaObjects, ReadSet};
-pub use secrets::{Origin, Secrets, SeenSecret, password_digest, read_secret, read_secrets};
+pub use secrets::{Origin, Secrets, SeenSecret, password_digest, read_secret, read_secrets, seen_secret};
 
 /// What is there now.
 #[derive(Clone, Debug, Default)]
@@ -63,6 +64,8 @@ pub struct Observed {
     /// Whether the namespace has the annotation that protects it from deletion. It is read only for a protected cluster, and
     /// is none if the operator may not read it.
     pub is_namespace_protected: Option<bool>,
+    /// The storage classes that an edit has removed from the spec, and that are the default of this Kubernetes anyway.
+    pub default_classes: BTreeSet<String>,
     /// When all this was read.
     pub now: Timestamp,
 }
@@ -115,6 +118,8 @@ pub struct OptionalObjects {
     pub external_service: Option<ExternalService>,
     /// A ConfigMap of the user has the name. That holds nothing up: it may be older than this operator.
     pub connection_map_is_taken: bool,
+    /// The resource versions of all the cluster's own objects, by `Kind name`.
+    pub versions: BTreeMap<String, String>,
 }
 
 /// The service for clients outside Kubernetes, as it is.
@@ -143,6 +148,7 @@ pub struct StatefulSet {
     /// Size that its claim template asks for; the template cannot be changed.
     pub claim_size: Option<String>,
     pub claim_class: Option<String>,
+    pub claim_metadata: Option<Metadata>,
     /// Its controller has seen the last change: a pod made now would be made from its template.
     pub seen: bool,
     /// What its template says that pods are made from.
@@ -197,6 +203,8 @@ pub struct Pod {
     pub is_out_of_memory: bool,
     /// The image of one of its containers cannot be pulled.
     pub lacks_image: bool,
+    /// Its Kubernetes node is marked for removal, and its volume can follow it to another one.
+    pub must_leave_node: bool,
 }
 
 /// A change of CPU and memory that is not done, in Kubernetes' words.
@@ -215,6 +223,8 @@ pub struct Host {
     /// Its zone label, after its region label in a cluster with regions; empty where it has none.
     pub zone: String,
     pub state: HostState,
+    /// The keys of the taints that mark it for removal.
+    pub removal_taints: Vec<String>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -248,6 +258,14 @@ pub struct Claim {
     pub file_system_waits_since: Option<Timestamp>,
     /// The Kubernetes node that its volume is for, if that node is gone.
     pub lost_host: Option<String>,
+    /// Its volume can be used only on `lost_host`.
+    pub is_stranded: bool,
+    /// Its volume can be used only on a Kubernetes node that is marked for removal.
+    pub is_on_marked_node: bool,
+    /// The value of the annotation that names the finished `spec.bootstrap`.
+    pub bootstrapped: Option<String>,
+    /// It lacks some of `spec.commonMetadata`.
+    pub lacks_metadata: bool,
     /// What is noted on it of the disk behind it.
     pub disk: Option<NotedDisk>,
     /// Its volume was made for it in the life of this cluster, and empty; or there is none yet.
@@ -272,6 +290,8 @@ pub enum MoveCause {
     /// The spec no longer names the class of this volume.
     DefaultClass,
     Size,
+    /// Its Kubernetes node is marked for removal.
+    Node,
     /// A user has asked for it.
     Requested,
 }
@@ -283,6 +303,7 @@ impl MoveCause {
             MoveCause::Class => "class",
             MoveCause::DefaultClass => "default-class",
             MoveCause::Size => "size",
+            MoveCause::Node => "node",
             MoveCause::Requested => "requested",
         }
     }
@@ -292,6 +313,7 @@ impl MoveCause {
             MoveCause::Class,
             MoveCause::DefaultClass,
             MoveCause::Size,
+            MoveCause::Node,
             MoveCause::Requested,
         ];
         causes.into_iter().find(|cause| cause.as_str() == text)
@@ -342,6 +364,8 @@ pub struct Identity {
     pub is_last_resort: bool,
     /// The digest of those that it has loaded.
     pub certificates: Option<String>,
+    /// It rises while the process copies, splits, restores or indexes data.
+    pub work_counter: u64,
 }
 
 impl Identity {
@@ -515,6 +539,8 @@ pub struct Member {
     pub state: MemberState,
     pub health: Health,
     pub zone: String,
+    /// The Kubernetes node that the database was last told of.
+    pub host: String,
     pub replicas: u32,
     pub leaders: u32,
     /// It drains and nothing is left on it, proved by the leader.

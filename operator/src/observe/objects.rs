@@ -18,8 +18,12 @@ use crate::validate::ValidatedCluster;
 /// What bears a name.
 pub(super) enum Bearer {
     Nothing,
-    /// An object of this cluster, by its uid. An orphan counts too: the next apply gives it this cluster as its owner.
-    Own(String),
+    /// An object of this cluster. An orphan counts too: the next apply gives it this cluster as its owner.
+    Own {
+        uid: String,
+        key: String,
+        version: String,
+    },
     /// Another object, as `Kind name`.
     Other(String),
 }
@@ -33,15 +37,27 @@ impl Bearer {
             return Bearer::Nothing;
         };
         let is_owned = object.owner_references().iter().any(|owner| owner.uid == cluster.uid);
-        match is_owned || is_orphan_of(object, &cluster.owner, (CLUSTER_LABEL, &cluster.name.name)) {
-            true => Bearer::Own(object.uid().unwrap_or_default()),
-            false => Bearer::Other(format!("{} {}", K::kind(&()), object.name_any())),
+        let key = format!("{} {}", K::kind(&()), object.name_any());
+        if !is_owned && !is_orphan_of(object, &cluster.owner, (CLUSTER_LABEL, &cluster.name.name)) {
+            return Bearer::Other(key);
+        }
+        Bearer::Own {
+            uid: object.uid().unwrap_or_default(),
+            key,
+            version: object.resource_version().unwrap_or_default(),
         }
     }
 
     pub(super) fn own(&self) -> Option<String> {
         match self {
-            Bearer::Own(uid) => Some(uid.clone()),
+            Bearer::Own { uid, .. } => Some(uid.clone()),
+            Bearer::Nothing | Bearer::Other(_) => None,
+        }
+    }
+
+    fn version(&self) -> Option<(String, String)> {
+        match self {
+            Bearer::Own { key, version, .. } => Some((key.clone(), version.clone())),
             Bearer::Nothing | Bearer::Other(_) => None,
         }
     }
@@ -49,27 +65,31 @@ impl Bearer {
     pub(super) fn other(&self) -> Option<String> {
         match self {
             Bearer::Other(object) => Some(object.clone()),
-            Bearer::Nothing | Bearer::Own(_) => None,
+            Bearer::Nothing | Bearer::Own { .. } => None,
         }
     }
 }
 
 /// Gives the objects that have a name which this cluster needs and are not its own; and its own optional ones.
-pub(super) async fn read(client: &Client, cluster: &ValidatedCluster) -> Result<(Vec<String>, OptionalObjects), Error> {
+pub(super) async fn read(
+    client: &Client,
+    cluster: &ValidatedCluster,
+    set: Option<&StatefulSet>,
+) -> Result<(Vec<String>, OptionalObjects), Error> {
     let name = &cluster.name;
     let (peers, connection, external) = (name.peer_service(), name.connection_map(), name.external_service());
-    let (account, settings, clients, peers, policy, budget, set, connection, service) = futures::try_join!(
+    let (account, settings, clients, peers, policy, budget, connection, service) = futures::try_join!(
         bearer::<ServiceAccount>(client, cluster, &name.name),
         bearer::<ConfigMap>(client, cluster, &name.name),
         bearer::<Service>(client, cluster, &name.name),
         bearer::<Service>(client, cluster, &peers),
         bearer::<NetworkPolicy>(client, cluster, &name.name),
         bearer::<PodDisruptionBudget>(client, cluster, &name.name),
-        bearer::<StatefulSet>(client, cluster, &name.name),
         bearer::<ConfigMap>(client, cluster, &connection),
         get::<Service>(client, &name.namespace, &external),
     )?;
     let external = Bearer::of::<Service>(service.as_ref(), cluster);
+    let set = Bearer::of::<StatefulSet>(set, cluster);
     let needed = [
         (&account, true),
         (&settings, true),
@@ -80,6 +100,8 @@ pub(super) async fn read(client: &Client, cluster: &ValidatedCluster) -> Result<
         (&set, true),
         (&external, cluster.expose.is_some()),
     ];
+    let all = needed.iter().map(|(bearer, _)| *bearer).chain([&connection]);
+    let versions = all.filter_map(Bearer::version).collect();
     let taken = needed.into_iter().filter(|(_, is_needed)| *is_needed);
     let optional = OptionalObjects {
         network_policy: policy.own(),
@@ -89,6 +111,7 @@ pub(super) async fn read(client: &Client, cluster: &ValidatedCluster) -> Result<
             .zip(service)
             .map(|(uid, service)| of_service(uid, service, cluster)),
         connection_map_is_taken: connection.other().is_some(),
+        versions,
     };
     Ok((taken.filter_map(|(bearer, _)| bearer.other()).collect(), optional))
 }

@@ -57,6 +57,7 @@ pub(super) fn of_pod(pod: &KubePod, hosts: &BTreeMap<String, Host>) -> Pod {
             .map(|host| host.zone.clone()),
         host,
         trouble: trouble(pod),
+        must_leave_node: false,
         is_out_of_memory: !ready && all_containers(pod).any(keeps_running_out_of_memory),
         lacks_image: all_containers(pod)
             .filter_map(|container| container.state.as_ref()?.waiting.as_ref()?.reason.as_deref())

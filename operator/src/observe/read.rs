@@ -18,16 +18,18 @@ use super::owners::{owns_claims, takes_along};
 use super::pod::{of_pod, recipe};
 use super::refused::refused_pods;
 use super::{Claim, Host, HostState, MoveCause, NotedDisk, Observed, Slot, StatefulSet};
-use crate::crd::{ConditionType, KotobaClusterStatus, RecoveryState, Topology};
+use crate::crd::{ConditionType, KotobaClusterStatus, Metadata, RecoveryState, Topology};
 use crate::names::{
-    ClusterName, DATA_VOLUME, DISK_ANNOTATION, ISSUER_TASK, MEMBER_ANNOTATION, MOVE_ANNOTATION, PROTECTION_ANNOTATION,
+    BOOTSTRAP_ANNOTATION, ClusterName, DATA_VOLUME, DISK_ANNOTATION, ISSUER_TASK, MEMBER_ANNOTATION, MOVE_ANNOTATION,
+    PROTECTION_ANNOTATION,
 };
+use crate::nodes::removal_taints;
 use crate::platform::Platform;
 use crate::recipe::Recipe;
 use crate::validate::ValidatedCluster;
 
 /// On a claim: the Kubernetes node that its volume was made for, where volumes belong to one.
-const SELECTED_NODE: &str = "volume.kubernetes.io/selected-node";
+pub(super) const SELECTED_NODE: &str = "volume.kubernetes.io/selected-node";
 /// On a claim: the provisioner of its volume, where it is made for the claim. Not on one that was given a volume that was there
 /// before.
 const PROVISIONER: [&str; 2] = [
@@ -45,18 +47,23 @@ pub async fn read_kubernetes(
     recorded: KotobaClusterStatus,
 ) -> Result<Observed, Error> {
     let name = &cluster.name;
-    let (stateful_set, (taken_names, optional), pods, claims) = futures::try_join!(
+    let (stateful_set, pods, claims) = futures::try_join!(
         get::<KubeStatefulSet>(client, &name.namespace, &name.name),
-        Box::pin(objects::read(client, cluster)),
         list::<KubePod>(client, name),
         list::<PersistentVolumeClaim>(client, name),
     )?;
+    let (taken_names, optional) = Box::pin(objects::read(client, cluster, stateful_set.as_ref())).await?;
     let hosts = match platform.hides_nodes {
         true => hosts_by_pods(&pods, &cluster.topology),
         false => hosts(client, &pods, &claims, &cluster.topology).await?,
     };
     let stateful_set = stateful_set.as_ref().map(of_stateful_set);
     let mut slots = slots(cluster, &pods, &claims, &hosts);
+    for pod in pods.iter().filter(|_| !platform.hides_nodes) {
+        if let Some(slot) = name.slot_of(&pod.name_any()).and_then(|slot| slots.get_mut(&slot)) {
+            Box::pin(super::volumes::locate(client, cluster, pod, &claims, slot)).await?;
+        }
+    }
     Box::pin(super::unbound::explain(client, name, &mut slots)).await;
     let refused_pods = refused_pods(client, name, &recorded, (stateful_set.as_ref(), &slots)).await;
     let was_recovering = recorded
@@ -73,7 +80,7 @@ pub async fn read_kubernetes(
     };
     let job = |wanted: String| jobs.iter().find(|job| job.name == wanted).cloned();
     let restore_job = job(name.restore_job()).filter(|_| is_recovering);
-    Ok(Observed {
+    let mut observed = Observed {
         secrets: Box::pin(super::secrets::read(client, cluster)).await?,
         backups: Box::pin(read_backups(client, name)).await,
         issuers: Issuers {
@@ -98,7 +105,15 @@ pub async fn read_kubernetes(
         optional,
         refused_pods,
         ..Observed::default()
-    })
+    };
+    observed.default_classes = Box::pin(super::volumes::default_classes(client, cluster, &observed)).await?;
+    if let Some(version) = observed.secrets.ca_map_version.clone() {
+        observed
+            .optional
+            .versions
+            .insert(format!("ConfigMap {}", name.ca_map()), version);
+    }
+    Ok(observed)
 }
 
 /// Returns the recipe of the oldest pod that is ready, which is known to work. Without such a pod it is that of the StatefulSet.
@@ -176,6 +191,7 @@ pub(super) fn hosts_by_pods(pods: &[KubePod], topology: &Topology) -> BTreeMap<S
             name: pod.spec.as_ref()?.node_name.clone()?,
             zone: topology.zone_of(pod.labels()),
             state: HostState::Ready,
+            removal_taints: Vec::new(),
         })
     };
     pods.iter()
@@ -192,6 +208,7 @@ fn of_node(name: &str, node: Option<&Node>, topology: &Topology) -> Host {
     Host {
         name: name.to_owned(),
         zone: node.map(|node| topology.zone_of(node.labels())).unwrap_or_default(),
+        removal_taints: node.map(removal_taints).unwrap_or_default(),
         state: node.map_or(HostState::Gone, |node| {
             state_of_node(node, ready.map(|condition| condition.status.as_str()))
         }),
@@ -235,6 +252,7 @@ fn of_stateful_set(set: &KubeStatefulSet) -> StatefulSet {
             .unwrap_or(0),
         claim_size: template.and_then(size),
         claim_class: template.and_then(class),
+        claim_metadata: template.map(|template| Metadata::of(&template.metadata)),
         seen: seen && status.is_some_and(|status| status.update_revision.is_some()),
         recipe: spec.and_then(|spec| recipe(spec.template.metadata.as_ref()?.annotations.as_ref()?)),
         owns_claims: owns_claims(set),
@@ -286,6 +304,10 @@ pub(super) fn of_claim(
         lost_host: selected
             .filter(|host| host.state == HostState::Gone)
             .map(|host| host.name.clone()),
+        is_stranded: false,
+        is_on_marked_node: false,
+        bootstrapped: claim.annotations().get(BOOTSTRAP_ANNOTATION).cloned(),
+        lacks_metadata: !Metadata::of(&claim.metadata).contains(&cluster.common_claim_metadata()),
         disk: noted_disk(claim),
         began_empty: began_empty(claim, cluster.created),
         is_owned: claim.owner_references().iter().any(takes_along),

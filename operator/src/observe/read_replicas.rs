@@ -12,10 +12,11 @@ use kube::{Client, ResourceExt};
 use super::Slot;
 use super::api::{Error, list_labelled};
 use super::objects::{Bearer, bearer};
-use super::pod::of_pod;
+use super::pod::{of_pod, recipe};
 use super::read::{class, hosts, hosts_by_pods, of_claim, size};
 use crate::names::{DATA_VOLUME, READ_REPLICA_OF_LABEL};
 use crate::platform::Platform;
+use crate::recipe::Recipe;
 use crate::validate::ValidatedCluster;
 
 /// All of this is empty in a cluster that has no read replicas and wants none.
@@ -40,6 +41,8 @@ pub struct ReadReplicaObjects {
 #[derive(Clone, Debug, Default)]
 pub struct ReadSet {
     pub uid: String,
+    pub replicas: u32,
+    pub recipe: Option<Recipe>,
     /// Kubernetes refuses any change of these.
     pub claim_templates: Option<Vec<PersistentVolumeClaim>>,
     pub claim_size: Option<String>,
@@ -91,6 +94,10 @@ pub(super) async fn read(
         if let Some(pod) = claim.name_any().strip_prefix(&format!("{DATA_VOLUME}-")) {
             objects.slots.entry(pod.to_owned()).or_default().claim = Some(of_claim(claim, cluster, &hosts));
         }
+    }
+    for pod in pods.iter().filter(|_| !platform.hides_nodes) {
+        let slot = objects.slots.entry(pod.name_any()).or_default();
+        Box::pin(super::volumes::locate(client, cluster, pod, &claims, slot)).await?;
     }
     Ok(objects)
 }
@@ -144,6 +151,15 @@ fn of_set(set: &StatefulSet) -> ReadSet {
     let claim_templates = set.spec.as_ref().and_then(|spec| spec.volume_claim_templates.clone());
     ReadSet {
         uid: set.uid().unwrap_or_default(),
+        replicas: set
+            .spec
+            .as_ref()
+            .and_then(|spec| spec.replicas)
+            .map_or(0, i32::unsigned_abs),
+        recipe: set
+            .spec
+            .as_ref()
+            .and_then(|spec| recipe(spec.template.metadata.as_ref()?.annotations.as_ref()?)),
         claim_size: claim_templates.iter().flatten().find_map(size),
         claim_class: claim_templates.iter().flatten().find_map(class),
         claim_templates,

@@ -12,6 +12,7 @@ use kotoba_tls::{Authority, Files, Identity, Pair, certificates_in};
 use kube::{Client, ResourceExt};
 
 use super::api::{Error, get};
+use crate::crd::Metadata;
 use crate::names::{
     AUTHORITY_KEYS, BACKUP_KEYS, CLUSTER_LABEL, ClusterName, GENERATED_ANNOTATION, MANAGED_BY_LABEL, OPERATOR,
     OPERATOR_KEYS, PASSWORD_KEY, ROTATE_ANNOTATION,
@@ -27,6 +28,9 @@ pub struct Secrets {
     pub unreadable: Option<String>,
     /// A ConfigMap of the user has the name.
     pub ca_map_is_taken: bool,
+    pub ca_map_version: Option<String>,
+    /// The CAs that the ConfigMap gives to clients now.
+    pub published: Vec<String>,
     /// None where it is missing or damaged.
     pub authority: Option<Arc<Authority>>,
     /// What members are to load; none where something is missing from the Secret, or damaged.
@@ -43,6 +47,7 @@ pub struct SeenSecret {
     pub is_own: bool,
     pub origin: Origin,
     pub owners: Vec<OwnerReference>,
+    pub metadata: Metadata,
     pub rotation: Option<String>,
     /// The values that are text.
     pub data: BTreeMap<String, String>,
@@ -124,8 +129,14 @@ impl Secrets {
 pub(super) async fn read(client: &Client, cluster: &ValidatedCluster) -> Result<Secrets, Error> {
     let name = &cluster.name;
     let map = get::<ConfigMap>(client, &name.namespace, &name.ca_map()).await?;
+    let own = map
+        .as_ref()
+        .filter(|map| map.labels().get(CLUSTER_LABEL) == Some(&name.name));
+    let published = own.and_then(|map| map.data.as_ref()?.get(CA));
     Ok(Secrets {
-        ca_map_is_taken: map.is_some_and(|map| map.labels().get(CLUSTER_LABEL) != Some(&name.name)),
+        ca_map_is_taken: map.is_some() && own.is_none(),
+        ca_map_version: own.and_then(ResourceExt::resource_version),
+        published: published.map(|bundle| certificates_in(bundle)).unwrap_or_default(),
         ..read_secrets(client, name, cluster.security.secrets(name)).await?
     })
 }
@@ -156,15 +167,16 @@ pub async fn read_secret(
     (label, value): (&str, &str),
 ) -> Result<Option<SeenSecret>, Error> {
     let found = get::<Secret>(client, namespace, name).await?;
-    Ok(found.map(|found| seen(found.labels().get(label).is_some_and(|own| own == value), found)))
+    Ok(found.map(|found| seen_secret(found.labels().get(label).is_some_and(|own| own == value), found)))
 }
 
-fn seen(is_own: bool, secret: Secret) -> SeenSecret {
+pub fn seen_secret(is_own: bool, secret: Secret) -> SeenSecret {
     SeenSecret {
         uid: secret.uid().unwrap_or_default(),
         version: secret.resource_version().unwrap_or_default(),
         is_own,
         origin: origin(&secret),
+        metadata: Metadata::of(&secret.metadata),
         owners: secret.owner_references().to_vec(),
         rotation: secret.annotations().get(ROTATE_ANNOTATION).cloned(),
         data: (secret.data.into_iter().flatten())

@@ -31,7 +31,7 @@ pub(super) fn of(cluster: &ValidatedCluster, observed: &Observed, slots: u32, st
     };
     // A cluster that serves no client, or that cannot lose a member anyway, must not block the drain of a node.
     let is_protected = ready > 0 && members >= SAFE_COPIES;
-    if is_closed(observed) {
+    if is_closed(observed) || is_leaving_node(observed) {
         return Budget {
             min_available: members,
             protects_unready: is_protected && members - ready > 1,
@@ -41,6 +41,12 @@ pub(super) fn of(cluster: &ValidatedCluster, observed: &Observed, slots: u32, st
         min_available: members.saturating_sub(1),
         protects_unready: is_protected,
     }
+}
+
+/// Returns whether a member has to hand its data over before its Kubernetes node is drained.
+fn is_leaving_node(observed: &Observed) -> bool {
+    let mut claims = observed.slots.values().filter_map(|slot| slot.claim.as_ref());
+    claims.any(|claim| claim.is_on_marked_node)
 }
 
 /// Returns whether the loss of a ready member could stop a partition that is meant to survive it.

@@ -78,6 +78,20 @@ pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed, slots: u32) 
     }
 }
 
+/// Returns the CAs that the Secrets no longer have, but that clients still need, because a member may serve their certificate.
+pub fn retired_authorities(cluster: &ValidatedCluster, observed: &Observed) -> Vec<String> {
+    let secrets = &observed.secrets;
+    let mut running = (observed.slots.iter()).filter(|(_, seen)| seen.pod.as_ref().is_some_and(|pod| pod.running));
+    let may_serve_former = running.any(|(slot, _)| {
+        let files = secrets.files.as_ref();
+        files.is_none_or(|files| not_loaded(observed, files, slot + 1).contains(slot))
+    });
+    let trusted = secrets.trusted_by_clients(cluster, secrets.files.as_ref().map_or("", |files| &files.ca));
+    let mut retired = secrets.published.clone();
+    retired.retain(|ca| may_serve_former && !trusted.contains(ca));
+    retired
+}
+
 /// A member without any certificate loads the newest or none.
 fn not_loaded(observed: &Observed, files: &Files, slots: u32) -> Vec<u32> {
     let has_loaded = |slot: &u32| {

@@ -26,7 +26,7 @@ pub enum Drift {
 pub fn drift(observed: &Observed, slot: u32) -> Option<Drift> {
     let wanted = observed.stateful_set.as_ref()?.present_recipe()?;
     let pod = observed.pod(slot).filter(|pod| !pod.deleting)?;
-    Some(match needs_a_new_mount(observed, slot, pod) {
+    Some(match pod.must_leave_node || needs_a_new_mount(observed, slot, pod) {
         true => Drift::Template,
         false => of(observed, pod, wanted),
     })

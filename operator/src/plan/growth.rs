@@ -366,19 +366,20 @@ fn rebalance(catalogue: &Catalogue, census: &Census<'_>) -> Option<Next> {
 }
 
 fn lost_volume(cluster: &ValidatedCluster, observed: &Observed, slot: u32, member: &Member) -> Next {
-    let (pod, id) = (cluster.name.pod(slot), member.id);
+    let id = member.id;
     let otherwise = match cluster.replacement.mode {
         ReplacementMode::Manual => format!(
-            "or, if the data is gone, set the annotation {REPLACE_ANNOTATION}: \"{id}\" and the empty disk takes its place"
+            "or, if the data is gone, set the annotation {REPLACE_ANNOTATION}: \"{id}\" and a new member takes its place"
         ),
         ReplacementMode::Automatic => {
             let after = i64::from(cluster.replacement.after_seconds);
             let lost_for = replacement::lost_for(cluster, observed, slot, member).map_or(0, |lost| lost.as_secs());
-            format!("else the empty disk takes its place in {} s", after - lost_for)
+            format!("else a new member takes its place in {} s", after - lost_for)
         }
     };
     let message = format!(
-        "pod {pod} has an empty disk, but member {id} with {} partition copies lived there: put its volume back, {otherwise}",
+        "{}, but member {id} with {} partition copies lived there: put its volume back, {otherwise}",
+        replacement::describe_loss(cluster, observed, slot),
         member.replicas
     );
     Next::wait(Activity::AtRest, Predicate::LostVolume, message)

@@ -1,6 +1,6 @@
 //! A new cluster that begins with a Neo4j. It is founded empty and closed to clients, and a job runs `kotoba migrate`.
 
-use super::{Activity, Next, Predicate, recovery};
+use super::{Activity, Next, Predicate, origin, recovery};
 use crate::crd::{MigrationState, RecoveryState};
 use crate::observe::{Observed, Run};
 use crate::validate::ValidatedCluster;
@@ -26,6 +26,10 @@ pub fn migration_state(cluster: &ValidatedCluster, observed: &Observed) -> Optio
         Some(MigrationState::Verified) if has_objects => Some(MigrationState::Verified),
         Some(MigrationState::Verified | MigrationState::Done) => Some(MigrationState::Done),
         _ if has_succeeded => Some(MigrationState::Verified),
+        // This state is final, so it is recorded only when the disks have answered.
+        _ if cluster.neo4j.is_some() && origin::is_on_disks(cluster, observed) => {
+            observed.recorded.cluster_id.as_ref().map(|_| MigrationState::Done)
+        }
         // A migration that the spec has dropped is remembered until its objects are gone.
         _ => (cluster.neo4j.is_some() || has_objects).then_some(MigrationState::Copying),
     }
@@ -43,15 +47,32 @@ pub(super) fn step(cluster: &ValidatedCluster, observed: &Observed) -> Migration
     match &observed.migration.job {
         _ if !is_migrating(cluster, observed) => MigrationStep::Leave,
         Some(job) if job.is_superseded(cluster.generation) => MigrationStep::DeleteJob,
+        None if would_open_graph(cluster, observed) => MigrationStep::Leave,
         None if recovery::can_receive_data(cluster, observed) && !cluster.suspend => MigrationStep::Create,
         Some(_) | None => MigrationStep::Leave,
     }
+}
+
+/// Returns whether a copy that has not begun would give every client a graph that Neo4j protects with a password.
+fn would_open_graph(cluster: &ValidatedCluster, observed: &Observed) -> bool {
+    let has_begun = observed.migration.job.is_some() || observed.migration.claim_uid.is_some();
+    let needs_password = cluster.neo4j.as_ref().is_some_and(|source| source.secret.is_some());
+    needs_password && cluster.security.access.is_none() && !has_begun
 }
 
 /// Returns what a founded cluster waits for until it opens.
 pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed) -> Option<Next> {
     if !is_migrating(cluster, observed) {
         return None;
+    }
+    if would_open_graph(cluster, observed) {
+        let message = "Neo4j needs a password, but every client would be an administrator of the copy. Nothing is copied: set \
+                       spec.access to {} to require a login, or set spec.access.anonymous to Admin to open the graph";
+        return Some(Next::wait(
+            Activity::Bootstrapping,
+            Predicate::MigrationRefused,
+            message.to_owned(),
+        ));
     }
     let job = cluster.name.migrate_job();
     let load = recovery::recovery_status(cluster, observed).filter(|load| load.state != RecoveryState::Done);

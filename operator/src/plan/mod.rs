@@ -14,10 +14,12 @@ mod founding;
 mod growth;
 mod issuers;
 mod last_resort;
+mod locations;
 mod marks;
 mod migration;
 mod moves;
 mod occupant;
+mod origin;
 mod places;
 mod read_replicas;
 mod recovery;
@@ -25,6 +27,7 @@ mod regions;
 mod replacement;
 mod roll;
 mod scale;
+mod sizes;
 mod storage;
 mod volumes;
 mod wait;
@@ -32,13 +35,15 @@ mod wait;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use kotoba_proto::v1::SetLocationRequest;
+
 pub use access::{
     AccessChange, AccessPlan, GENERATED, NewPassword, Password, SECRET_AWAITED_FOR, is_usable_password,
     password_problem,
 };
 pub use address::SECURE_SCHEME;
 pub use budget::Budget;
-pub use certificates::{CertificateStep, hosts, is_due, users_certificate};
+pub use certificates::{CertificateStep, hosts, is_due, retired_authorities, users_certificate};
 pub use changes::{ChangePlan, FollowJob};
 pub use drift::{Drift, drift};
 pub use issuers::{IssuerPlan, listed_issuer};
@@ -49,6 +54,7 @@ pub use places::{Places, seen_in};
 pub use read_replicas::{ReadReplicaChange, ReadReplicaPlan};
 pub use recovery::{RestoreJob, recovery_status};
 pub use scale::{SAFE_COPIES, applied_scale, wanted_scale};
+pub use sizes::{needs_room, settle};
 pub use storage::MoveMark;
 pub use volumes::{ClaimGrowth, to_be_moved};
 pub use wait::{Predicate, Wait};
@@ -64,7 +70,7 @@ const RECHECK_AFTER_STEP: Duration = Duration::from_secs(1);
 /// While something moves. The database is asked; nothing tells the operator of a finished move.
 const RECHECK_WHILE_MOVING: Duration = Duration::from_secs(5);
 /// At rest. Bounds how old the status can be; watches bring what Kubernetes knows sooner.
-const RECHECK_AT_REST: Duration = Duration::from_secs(30);
+pub const RECHECK_AT_REST: Duration = Duration::from_secs(30);
 
 /// The next pass, spelled out.
 #[derive(Clone, Debug, PartialEq)]
@@ -82,15 +88,18 @@ pub struct Plan {
     pub move_marks: Vec<MoveMark>,
     /// Claims on which their disk is to be noted.
     pub marks: Vec<ClaimMark>,
+    /// The names of the claims that are to get `spec.commonMetadata`.
+    pub unlabelled_claims: Vec<String>,
     /// Claims that are to ask for more.
     pub growth: Vec<ClaimGrowth>,
     /// Claims have an owner, or would come to have one: it is taken off, whatever else is left as it is.
     pub disown_claims: bool,
-    /// The Kubernetes objects are left as they are, because some of them have another owner.
+    /// The Kubernetes objects are left as they are, for example because some of them have another owner.
     pub hold_objects: bool,
     /// The services for clients have no endpoints.
     pub is_closed: bool,
     pub last_resorts: Vec<LastResort>,
+    pub locations: Vec<SetLocationRequest>,
     pub restore_job: RestoreJob,
     pub migration: MigrationStep,
     pub certificates: CertificateStep,
@@ -185,6 +194,8 @@ pub struct ClaimStep {
     pub slot: u32,
     pub uid: String,
     pub version: String,
+    /// The member whose lost disk this is. Its replacement begins with this step.
+    pub replaces: Option<u64>,
 }
 
 impl ClaimStep {
@@ -193,6 +204,7 @@ impl ClaimStep {
             slot,
             uid: claim.uid.clone(),
             version: claim.version.clone(),
+            replaces: None,
         }
     }
 }
@@ -225,6 +237,8 @@ pub struct ClaimMark {
     pub uid: String,
     pub version: String,
     pub disk: NotedDisk,
+    /// The note of a finished `spec.bootstrap`, if the claim lacks it.
+    pub bootstrapped: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -326,7 +340,9 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         certificates::next(cluster, observed, slots),
         access::plan(cluster, observed),
     );
-    let hold_objects = cluster.paused || !observed.taken_names.is_empty();
+    // Pods that serve are neither stopped nor hidden from their clients while a person decides about their disks.
+    let serves_undecided = recovery::disks_in_the_way(cluster, observed).is_some() && serves_already(cluster, observed);
+    let hold_objects = cluster.paused || !observed.taken_names.is_empty() || serves_undecided;
     let for_security = match &certificates {
         _ if hold_objects || cluster.suspend => RECHECK_AT_REST,
         _ if !access.changes.is_empty() || !access.new_passwords.is_empty() => RECHECK_AFTER_STEP,
@@ -361,7 +377,13 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         budget: budget::of(cluster, observed, slots, next.step.as_ref()),
         uncounted_slots: moves::uncounted_slots(cluster, moving, slots),
         move_marks: volumes::move_marks(cluster, observed),
-        marks: marks::missing(observed),
+        marks: marks::missing(cluster, observed),
+        unlabelled_claims: volumes::unlabelled_claims(cluster, observed),
+        locations: if hold_objects {
+            Vec::new()
+        } else {
+            locations::changes(cluster, observed)
+        },
         growth,
         disown_claims: observed.has_owned_claims(),
         replicas: replicas(cluster, observed, slots),
@@ -378,6 +400,12 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         waits: next.waits,
         latch: next.latch,
     }
+}
+
+/// Returns whether pods run that are older than the resource.
+fn serves_already(cluster: &ValidatedCluster, observed: &Observed) -> bool {
+    let mut pods = observed.slots.values().filter_map(|slot| slot.pod.as_ref());
+    !cluster.suspend && pods.any(|pod| !pod.deleting && pod.created.is_some() && pod.created < cluster.created)
 }
 
 fn replicas(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> u32 {
@@ -400,7 +428,9 @@ fn next(cluster: &ValidatedCluster, observed: &Observed, slots: u32, moving: Opt
         return Next::wait(Activity::AtRest, Predicate::Paused, message);
     }
     if cluster.suspend {
-        let message = "the pods are stopped and their disks kept; set spec.suspend to false to start them".to_owned();
+        let message = "the pods are stopped and their disks kept; to start them, set spec.suspend to false and \
+                       spec.replicas above 0"
+            .to_owned();
         return Next::wait(Activity::AtRest, Predicate::Suspended, message);
     }
     let urgent = recovery::disks_in_the_way(cluster, observed)
@@ -414,6 +444,10 @@ fn next(cluster: &ValidatedCluster, observed: &Observed, slots: u32, moving: Opt
         Some(cluster_id) => match growth::next(cluster, observed, cluster_id, slots, moving) {
             next if next.is_rest() => migration::next(cluster, observed)
                 .or_else(|| recovery::next(cluster, observed))
+                .or_else(|| {
+                    let message = cluster.refused_shrink.clone()?;
+                    Some(Next::wait(Activity::AtRest, Predicate::ShrinkRefused, message))
+                })
                 .unwrap_or(next),
             next => next,
         },

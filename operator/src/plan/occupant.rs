@@ -15,7 +15,7 @@ pub enum Occupant<'a> {
     Newcomer(&'a Identity),
     /// The database took this disk in, but its process does not know yet.
     Unfinished(&'a Identity, &'a Member),
-    /// A process with an empty disk, where the database knows a member with data.
+    /// An empty disk, or a volume whose Kubernetes node is gone, where the database knows a member with data.
     Lost(&'a Member),
     Member(&'a Member),
     /// Its disk is that of a member that was removed: it can do nothing any more.
@@ -39,9 +39,11 @@ pub fn occupant<'a>(
         let mut members = catalogue.members.iter().rev();
         members.find(|member| name.slot_of(&member.name) == Some(slot))
     };
+    let is_stranded = observed.claim(slot).is_some_and(|claim| claim.is_stranded);
+    let absent = if is_stranded { Occupant::Lost } else { Occupant::Member };
     match observed.process(slot) {
-        Process::NoPod => by_name().map_or_else(|| Occupant::Nobody("has no pod yet".into()), Occupant::Member),
-        Process::Silent(why) => by_name().map_or_else(|| Occupant::Nobody(why.clone()), Occupant::Member),
+        Process::NoPod => by_name().map_or_else(|| Occupant::Nobody("has no pod yet".into()), absent),
+        Process::Silent(why) => by_name().map_or_else(|| Occupant::Nobody(why.clone()), absent),
         Process::Answered(identity) => match &identity.membership {
             None => empty_disk(identity, catalogue, by_name()),
             Some(membership) if membership.cluster_id != cluster_id => Occupant::Foreign(&membership.cluster_id),

@@ -2,6 +2,7 @@
 
 use super::storage::{MoveMark, Storage, StorageEdit};
 use super::{Candidate, sure_catalogue, to_be_moved};
+use crate::crd::{Metadata, ReplacementMode};
 use crate::names::{CLIENT_PORT, DATA_VOLUME, PEER_PORT};
 use crate::observe::{Catalogue, Observed, ReadReplica, Slot};
 use crate::validate::{ReadGroup, ValidatedCluster, quantity};
@@ -134,6 +135,7 @@ fn change_volumes(cluster: &ValidatedCluster, observed: &Observed, group: &ReadG
             size: set.claim_size.as_ref().unwrap_or(&group.storage_size),
             class: set.claim_class.as_deref(),
         },
+        default_classes: &observed.default_classes,
     };
     let claimed = Vec::from_iter(group.pods().filter_map(|pod| {
         let slot = observed.read_replicas.slots.get(&pod)?;
@@ -146,7 +148,10 @@ fn change_volumes(cluster: &ValidatedCluster, observed: &Observed, group: &ReadG
     if !marks.is_empty() {
         return marks;
     }
-    if edit.needs_template(claimed.iter().map(|(_, _, claim)| *claim)) {
+    let mut templates = set.claim_templates.iter().flatten();
+    let lacks_metadata =
+        templates.any(|template| !Metadata::of(&template.metadata).contains(&cluster.common_claim_metadata()));
+    if lacks_metadata || edit.needs_template(claimed.iter().map(|(_, _, claim)| *claim)) {
         return vec![ReadReplicaChange::RecreateSet {
             name: group.object_name.clone(),
             uid: set.uid.clone(),
@@ -156,7 +161,9 @@ fn change_volumes(cluster: &ValidatedCluster, observed: &Observed, group: &ReadG
     let mut may_stop_one = !is_waiting(cluster, observed) && to_be_moved(cluster, observed).is_empty();
     let mut changes = Vec::new();
     for (pod, slot, claim) in claimed {
-        if claim.move_cause.is_none() {
+        let is_lost = claim.is_stranded && cluster.replacement.mode == ReplacementMode::Automatic;
+        let must_leave = slot.pod.as_ref().is_some_and(|pod| pod.must_leave_node);
+        if claim.move_cause.is_none() && !is_lost && !must_leave {
             changes.extend(enlarge(group, &pod, slot));
         } else if may_stop_one || slot.pod.as_ref().is_none_or(|pod| !pod.ready) {
             may_stop_one = false;

@@ -1,6 +1,6 @@
 //! A new cluster that begins with a backup: it is founded empty and closed to clients, and a job restores the backup.
 
-use super::{Activity, Next, Predicate, founding};
+use super::{Activity, Next, Predicate, founding, origin};
 use crate::crd::{RecoveryState, RecoveryStatus, Role};
 use crate::observe::{Catalogue, Observed, Run};
 use crate::validate::ValidatedCluster;
@@ -26,6 +26,15 @@ pub fn recovery_status(cluster: &ValidatedCluster, observed: &Observed) -> Optio
         .database
         .catalogue()
         .and_then(|catalogue| catalogue.restore.clone());
+    if cluster.recovery.is_some() && origin::is_on_disks(cluster, observed) {
+        let done = RecoveryStatus {
+            state: RecoveryState::Done,
+            message: "the disks hold the restored backup".to_owned(),
+            ..RecoveryStatus::default()
+        };
+        // This state is final, so it is recorded only when the disks have answered.
+        return observed.recorded.cluster_id.as_ref().map(|_| told.unwrap_or(done));
+    }
     // Where the spec has dropped it before it began, it is remembered until its job is gone.
     let is_wanted = cluster.recovery.is_some() || observed.restore_job.is_some();
     let pending = RecoveryStatus {
@@ -46,7 +55,7 @@ pub(super) fn is_closed(cluster: &ValidatedCluster, observed: &Observed) -> bool
     unfinished(cluster, observed).is_some()
 }
 
-/// Disks with data beside a backup or a Neo4j: either may be the wanted one, so no pod runs until a person has chosen.
+/// Disks with data beside a backup or a Neo4j: either may be the wanted one, so no pod starts until a person has chosen.
 pub(super) fn disks_in_the_way(cluster: &ValidatedCluster, observed: &Observed) -> Option<Next> {
     let (source, action) = match (&cluster.recovery, &cluster.neo4j) {
         (Some(_), _) => ("spec.bootstrap.recovery names a backup", "restore the backup"),
@@ -54,6 +63,10 @@ pub(super) fn disks_in_the_way(cluster: &ValidatedCluster, observed: &Observed) 
         (None, None) => return None,
     };
     if observed.recorded.cluster_id.is_some() || founding::founding_began(cluster, observed) {
+        return None;
+    }
+    // Disks that were founded for this very resource mean that only its status was lost.
+    if origin::is_on_disks(cluster, observed) || observed.clusters_on_disks().contains_key(cluster.uid.as_str()) {
         return None;
     }
     let used = observed.slots.iter().filter(|(_, slot)| {
@@ -66,7 +79,7 @@ pub(super) fn disks_in_the_way(cluster: &ValidatedCluster, observed: &Observed) 
     });
     let claims = Vec::from_iter(used.map(|(slot, _)| cluster.name.claim(*slot)));
     let message = format!(
-        "{source}, and the disks {} hold data; neither is opened. To open the disks, remove \
+        "{source}, and the disks {} hold other data. To use the disks, remove \
          spec.bootstrap. To {action}, annotate these claims kotoba.dev/deletion-allowed=true and delete them, or make \
          the cluster under another name",
         claims.join(", ")

@@ -6,7 +6,9 @@
 
 use k8s_openapi::jiff::SignedDuration;
 
-use super::{Activity, Next, Occupant, Places, Predicate, departure, growth, occupant, seen_in};
+use super::{
+    Activity, ClaimStep, Next, Occupant, Places, Predicate, SAFE_COPIES, Step, departure, growth, occupant, seen_in,
+};
 use crate::crd::{Health, MemberState, ReplacementMode};
 use crate::names::REPLACE_ANNOTATION;
 use crate::observe::{Catalogue, Member, Observed};
@@ -99,15 +101,48 @@ fn take_successor_in(
 ) -> Next {
     if member.health != Health::Failed {
         let message = format!(
-            "pod {} has an empty disk; it follows member {} when the database counts that as failed",
-            cluster.name.pod(slot),
+            "{}; a new member replaces member {} when the database counts that as failed",
+            describe_loss(cluster, observed, slot),
             member.id
         );
         return Next::wait(Activity::Replacing, Predicate::MembersDown, message);
     }
-    match unsafe_without(catalogue, member) {
-        Some(message) => Next::wait(Activity::Replacing, Predicate::ReplacementUnsafe, message),
-        None => growth::join(cluster, observed, catalogue, slot, Some(member.id)),
+    if let Some(message) = unsafe_without(catalogue, member) {
+        return Next::wait(Activity::Replacing, Predicate::ReplacementUnsafe, message);
+    }
+    let stranded = observed.claim(slot).filter(|claim| claim.is_stranded);
+    let Some(claim) = stranded.filter(|_| observed.process(slot).identity().is_none()) else {
+        return growth::join(cluster, observed, catalogue, slot, Some(member.id));
+    };
+    if holds_needed_copy(catalogue, member) {
+        let message = format!(
+            "the claim {} is kept, because the other copies of some partition are no majority without member {}: bring its \
+             Kubernetes node back, or restore a backup",
+            cluster.name.claim(slot),
+            member.id
+        );
+        return Next::wait(Activity::Replacing, Predicate::LostVolume, message);
+    }
+    let step = ClaimStep {
+        replaces: Some(member.id),
+        ..ClaimStep::of(slot, claim)
+    };
+    Next::step(Activity::Replacing, Step::DeleteClaim(step))
+}
+
+fn holds_needed_copy(catalogue: &Catalogue, member: &Member) -> bool {
+    let mut groups = catalogue.voter_sets.iter();
+    groups.any(|voters| voters.contains(&member.id) && voters.len() < SAFE_COPIES as usize)
+}
+
+pub(super) fn describe_loss(cluster: &ValidatedCluster, observed: &Observed, slot: u32) -> String {
+    let pod = cluster.name.pod(slot);
+    let stranded = observed.claim(slot).filter(|claim| claim.is_stranded);
+    match stranded.and_then(|claim| claim.lost_host.as_ref()) {
+        Some(node) => {
+            format!("the volume of pod {pod} is on the Kubernetes node {node}, which does not exist any more")
+        }
+        None => format!("pod {pod} has an empty disk"),
     }
 }
 

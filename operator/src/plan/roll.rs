@@ -2,8 +2,8 @@
 //! those that are broken first.
 //!
 //! The StatefulSet does not do it (`OnDelete`), because it cannot see whether the database can spare a pod. Here a pod
-//! that serves is stopped only when every other pod is ready and has been for a while, every other member answers, and
-//! every partition has a leader and all its copies. So an image that does not start stops the roll at the first pod; and
+//! that serves is stopped only when every other pod is ready and has been for a while (or is outdated too, and its member
+//! works), every other member answers, and every partition has a leader and all its copies. So an image that does not start stops the roll at the first pod; and
 //! editing it back heals that pod at once, because one that is broken is never spared.
 
 use super::{Activity, Drift, Next, Places, PodStep, Predicate, ResizeStep, Step, drift, has_foreign_disks};
@@ -137,7 +137,11 @@ fn why_not(
         Some(Drift::Fits | Drift::Resizing(_) | Drift::Template) | None => "will be recreated",
     };
     let waits = |predicate, why: String| Some((predicate, format!("{pod} {how} when {why}")));
-    if let Some(other) = (0..slots).find(|other| *other != slot && !is_ready(observed, *other)) {
+    // A wrong sidecar keeps all outdated pods unready, although their members work.
+    let is_hindered_by_template =
+        |other: u32| drift(observed, other) == Some(Drift::Template) && works(observed, other);
+    let is_awaited = |other: &u32| *other != slot && !is_ready(observed, *other) && !is_hindered_by_template(*other);
+    if let Some(other) = (0..slots).find(is_awaited) {
         let trouble = observed.pod(other).and_then(|pod| pod.trouble.clone());
         let trouble = trouble.map_or(String::new(), |trouble| format!(" ({trouble})"));
         let other = cluster.name.pod(other);
@@ -163,7 +167,7 @@ fn why_not(
         let open = catalogue.rebalance.moves_open;
         return waits(Predicate::MovesOpen, format!("the {open} open moves have ended"));
     }
-    let serves = is_ready(observed, slot);
+    let serves = is_ready(observed, slot) || works(observed, slot);
     if serves && (catalogue.leaderless > 0 || catalogue.under_replicated > 0) {
         let why = format!(
             "every partition has a leader and all its copies in step: {} have no leader, {} lack a copy",
@@ -176,6 +180,12 @@ fn why_not(
 
 fn is_ready(observed: &Observed, slot: u32) -> bool {
     observed.pod(slot).is_some_and(|pod| pod.ready)
+}
+
+/// Returns whether the member in a slot serves by its own word, whatever Kubernetes says of its pod.
+fn works(observed: &Observed, slot: u32) -> bool {
+    let identity = observed.process(slot).identity();
+    identity.is_some_and(|identity| identity.ready && identity.impairment.is_none())
 }
 
 /// A pod that has only just become ready may yet show that its version is no good.

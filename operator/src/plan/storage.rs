@@ -3,6 +3,8 @@
 //! Only an edit replaces volumes, and an edit is a difference between the spec and the claim template of the StatefulSet. The
 //! claims are marked before that template is replaced. A resource that is created over old disks therefore moves nothing.
 
+use std::collections::BTreeSet;
+
 use crate::observe::{Claim, MoveCause};
 use crate::validate::quantity;
 
@@ -18,6 +20,8 @@ pub(super) struct StorageEdit<'a> {
     pub wanted: Storage<'a>,
     /// It equals `wanted` while there is no StatefulSet.
     pub template: Storage<'a>,
+    /// Removing one of these classes from the spec changes no volume.
+    pub default_classes: &'a BTreeSet<String>,
 }
 
 /// A mark that is to be written on a claim, or removed from it.
@@ -34,14 +38,17 @@ impl StorageEdit<'_> {
         let class = claim.storage_class.as_deref();
         let is_in_wrong_class = match self.wanted.class {
             Some(wanted) => class != Some(wanted) && (self.changes_class() || claim.move_cause.is_some()),
-            // The name of the default class is not known, so the claims of the class that was named before are replaced.
-            None if self.changes_class() => class == self.template.class,
+            None if self.changes_class() => {
+                class == self.template.class && !class.is_some_and(|class| self.default_classes.contains(class))
+            }
             None => claim.move_cause == Some(MoveCause::DefaultClass),
         };
         let is_too_large =
             quantity(&claim.size) > quantity(self.wanted.size) && (self.shrinks() || claim.move_cause.is_some());
         if claim.move_cause == Some(MoveCause::Requested) {
             claim.move_cause
+        } else if claim.is_on_marked_node {
+            Some(MoveCause::Node)
         } else if is_in_wrong_class {
             Some(self.wanted.class.map_or(MoveCause::DefaultClass, |_| MoveCause::Class))
         } else {

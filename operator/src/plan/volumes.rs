@@ -5,6 +5,7 @@ use k8s_openapi::jiff::SignedDuration;
 
 use super::storage::{MoveMark, Storage, StorageEdit};
 use super::{Activity, ClaimStep, Next, PodStep, SetStep, Step, has_foreign_disks};
+use crate::names::DATA_VOLUME;
 use crate::observe::{Claim, Observed, StatefulSet};
 use crate::validate::{ValidatedCluster, quantity};
 
@@ -33,6 +34,7 @@ pub(super) fn edit<'a>(cluster: &'a ValidatedCluster, observed: &'a Observed) ->
     StorageEdit {
         wanted,
         template: template.unwrap_or(wanted),
+        default_classes: &observed.default_classes,
     }
 }
 
@@ -51,13 +53,34 @@ pub fn to_be_moved(cluster: &ValidatedCluster, observed: &Observed) -> Vec<u32> 
     (0..cluster.replicas).filter(is_marked).collect()
 }
 
-/// Returns the StatefulSet if it would create claims that have to be replaced at once.
+/// Returns the StatefulSet if it would create claims that have to be replaced at once, or that lack labels.
 pub(super) fn outdated_set<'a>(cluster: &ValidatedCluster, observed: &'a Observed) -> Option<&'a StatefulSet> {
     let claims = (0..cluster.replicas).filter_map(|slot| observed.claim(slot));
-    observed
-        .stateful_set
-        .as_ref()
-        .filter(|_| edit(cluster, observed).needs_template(claims))
+    let set = observed.stateful_set.as_ref()?;
+    let metadata = set.claim_metadata.as_ref();
+    let lacks_metadata = metadata.is_some_and(|metadata| !metadata.contains(&cluster.common_claim_metadata()));
+    (lacks_metadata || edit(cluster, observed).needs_template(claims)).then_some(set)
+}
+
+pub(super) fn unlabelled_claims(cluster: &ValidatedCluster, observed: &Observed) -> Vec<String> {
+    let of_members = observed
+        .slots
+        .iter()
+        .map(|(slot, seen)| (cluster.name.pod(*slot), seen));
+    let of_read_replicas = observed
+        .read_replicas
+        .slots
+        .iter()
+        .map(|(pod, seen)| (pod.clone(), seen));
+    of_members
+        .chain(of_read_replicas)
+        .filter(|(_, seen)| {
+            seen.claim
+                .as_ref()
+                .is_some_and(|claim| claim.lacks_metadata && !claim.deleting)
+        })
+        .map(|(pod, _)| format!("{DATA_VOLUME}-{pod}"))
+        .collect()
 }
 
 /// Claims that ask for less than is wanted, and are not about to be replaced.
@@ -117,7 +140,9 @@ fn wrong_unused_claim(cluster: &ValidatedCluster, observed: &Observed, slots: u3
 /// The controller of a StatefulSet does not watch claims. It creates a missing one only when something happens to the pod.
 fn pod_without_claim(observed: &Observed, slot: u32) -> Option<PodStep> {
     let pod = observed.pod(slot).filter(|pod| pod.host.is_none() && !pod.deleting)?;
-    let waits_for_claim = pod.trouble.as_ref()?.to_lowercase().contains("persistentvolumeclaim");
+    // After a stranded claim was deleted, the scheduler may repeat its former verdict for minutes.
+    let waits_for_claim =
+        pod.trouble.as_ref()?.to_lowercase().contains("persistentvolumeclaim") || !observed.recorded.leaving.is_empty();
     let has_waited = observed.now.duration_since(pod.created?) >= CLAIM_APPEARS_WITHIN;
     (observed.claim(slot).is_none() && waits_for_claim && has_waited).then(|| PodStep {
         slot,

@@ -47,6 +47,8 @@ pub enum Predicate {
     ScaleInRefused,
     /// The data of a member does not fit a new volume.
     MoveRefused,
+    /// Smaller volumes would be more than half full.
+    ShrinkRefused,
     /// The release of the database cannot change the replication factor.
     CopiesRefused,
     /// The database cannot have regions yet.
@@ -58,11 +60,13 @@ pub enum Predicate {
     /// A job copies a Neo4j.
     Migrating,
     MigrationFailed,
+    /// The copy of a Neo4j that needs a password would be open to every client.
+    MigrationRefused,
 }
 
 impl Predicate {
     /// All of them, so that a name leads to the rule.
-    pub const ALL: [Predicate; 34] = [
+    pub const ALL: [Predicate; 36] = [
         Predicate::NameTaken,
         Predicate::PodsStarting,
         Predicate::ForeignData,
@@ -97,6 +101,8 @@ impl Predicate {
         Predicate::RestoreFailed,
         Predicate::Migrating,
         Predicate::MigrationFailed,
+        Predicate::MigrationRefused,
+        Predicate::ShrinkRefused,
     ];
 
     pub fn as_str(self) -> &'static str {
@@ -135,6 +141,8 @@ impl Predicate {
             Predicate::RestoreFailed => "RestoreFailed",
             Predicate::Migrating => "Migrating",
             Predicate::MigrationFailed => "MigrationFailed",
+            Predicate::MigrationRefused => "MigrationRefused",
+            Predicate::ShrinkRefused => "ShrinkRefused",
         }
     }
 
@@ -154,6 +162,8 @@ impl Predicate {
             | Predicate::DisksNotEmpty
             | Predicate::RestoreFailed
             | Predicate::MigrationFailed
+            | Predicate::MigrationRefused
+            | Predicate::ShrinkRefused
             | Predicate::CopiesRefused
             | Predicate::PartitionsRefused
             | Predicate::RegionsRefused

@@ -9,7 +9,7 @@ use crate::crd::{
     ConditionType, KotobaCluster, KotobaClusterStatus, MemberTls, MigrationState, RecoveryState, condition_of,
 };
 use crate::names::ClusterName;
-use crate::observe::{Secrets, get, list, read_secrets};
+use crate::observe::{Secrets, list, read_secrets};
 use crate::reconcile::{Context, Error};
 use crate::validate::{ValidatedCluster, validate};
 
@@ -35,10 +35,16 @@ pub(super) enum Wait {
 }
 
 impl<'a> Reached<'a> {
-    pub async fn read(name: &ClusterName, context: &'a Context) -> Result<Result<Self, Wait>, Error> {
-        let resource = get::<KotobaCluster>(&context.client, &name.namespace, &name.name).await?;
-        let Some(resource) = resource.filter(|resource| resource.metadata.deletion_timestamp.is_none()) else {
-            let message = format!("there is no KotobaCluster {} in this namespace", name.name);
+    pub async fn read(
+        name: &ClusterName,
+        resource: Option<KotobaCluster>,
+        context: &'a Context,
+    ) -> Result<Result<Self, Wait>, Error> {
+        let Some(resource) = resource else {
+            let message = format!(
+                "there is no KotobaCluster {} in the namespace {}",
+                name.name, name.namespace
+            );
             return Ok(Err(Wait::NoCluster(message)));
         };
         let lasting = |state: &str| Wait::Lasting(format!("the cluster {} {state}", name.name));

@@ -8,7 +8,8 @@ use kube::api::{Api, PostParams};
 use serde::{Deserialize, Serialize};
 
 use super::cluster::Reached;
-use super::kinds::{Listed, Managed, NOT_FOUND, report};
+use super::kinds::{Listed, Managed, NOT_FOUND};
+use super::watched::LastSeen;
 use super::{NAME_TAKEN, PENDING, Progress, failed};
 use crate::apply;
 use crate::crd::{DeletionPolicy, KotobaDatabase};
@@ -26,7 +27,6 @@ struct Note {
     resource: String,
     /// A KotobaCluster with another uid was created again on the same volumes. Its resources may not have been applied yet.
     cluster_uid: String,
-    policy: DeletionPolicy,
 }
 
 impl Note {
@@ -38,7 +38,6 @@ impl Note {
         let note = Note {
             resource: resource.name_any(),
             cluster_uid: cluster.spec.uid.clone(),
-            policy: resource.spec.deletion_policy,
         };
         serde_json::to_string(&note).expect("a note has a JSON form")
     }
@@ -53,7 +52,16 @@ pub(super) async fn reconcile(
     let mut online = BTreeSet::new();
     for database in &cluster.listed.databases {
         let is_dropped = match Note::of(database).filter(|note| !resources.has(&note.resource, &database.name)) {
-            Some(note) => progress.note(take_leave(cluster, resources, database, &note).await) == Some(true),
+            Some(note) => {
+                let last = cluster
+                    .context
+                    .watched
+                    .databases(&cluster.spec.name)
+                    .remove(&note.resource);
+                // The event of the deletion is still on its way, and starts another pass.
+                !matches!(last, Some(LastSeen::Present { .. }))
+                    && progress.note(take_leave(cluster, resources, database, &note, last).await) == Some(true)
+            }
             None => false,
         };
         online.extend((database.is_online && !is_dropped).then(|| database.name.clone()));
@@ -65,7 +73,7 @@ pub(super) async fn reconcile(
         let exists = [CREATED, ADOPTED].contains(&verdict.reason);
         online.extend(exists.then(|| resource.target().to_owned()));
         let seen_in = cluster.status.cluster_id.as_deref().filter(|_| exists);
-        progress.note(report(cluster.context, resource, verdict, seen_in).await);
+        progress.report(cluster.context, resource, verdict, seen_in).await;
     }
     online
 }
@@ -133,8 +141,9 @@ async fn take_leave(
     resources: &Listed<KotobaDatabase>,
     database: &ListedDatabase,
     note: &Note,
+    last: Option<LastSeen>,
 ) -> Result<bool, Error> {
-    let is_unwanted = note.policy == DeletionPolicy::Delete
+    let is_unwanted = matches!(last, Some(LastSeen::Deleted { database: name, .. }) if name == database.name)
         && note.cluster_uid == cluster.spec.uid
         && resources.is_defined
         && resources.items.iter().all(|other| other.target() != database.name);
@@ -164,10 +173,7 @@ async fn set_note(cluster: &Reached<'_>, database: &ListedDatabase, note: String
         .admin
         .note_database(&cluster.member, NoteDatabaseRequest { number, note })
         .await;
-    noted.map_err(failed(format!(
-        "note the deletion policy of the database {}",
-        database.name
-    )))
+    noted.map_err(failed(format!("note the resource of the database {}", database.name)))
 }
 
 /// Returns false while the namespace or the CRD is being deleted, which deletes all resources too.

@@ -1,5 +1,6 @@
-//! What the two kinds of resources have in common: how they are listed, and how their status is written.
+//! What the two kinds of resources have in common: how they are named and listed.
 
+use std::collections::BTreeSet;
 use std::fmt::Debug;
 
 use k8s_openapi::NamespaceResourceScope;
@@ -10,15 +11,14 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::database_name;
-use crate::apply::write_status_of;
 use crate::crd::{
     ConditionStatus, ConditionType, KotobaDatabase, KotobaDatabaseStatus, KotobaUser, KotobaUserStatus, condition_of,
-    set_conditions, truth_of,
+    truth_of,
 };
 use crate::names::ClusterName;
 use crate::observe;
-use crate::reconcile::{Context, Error, now, still_leading};
-use crate::status::Verdict;
+use crate::reconcile::Error;
+use crate::refusal::refusal;
 
 const PAGE_ITEMS: u32 = 500;
 /// The API server answers with this code if a CRD is missing.
@@ -29,7 +29,20 @@ pub(super) trait Managed:
 {
     type Status: Serialize + PartialEq + Sync;
 
-    fn cluster(&self) -> &str;
+    fn cluster(&self) -> ClusterName;
+
+    /// Returns whether the resource is in another namespace than its cluster.
+    fn is_guest(&self) -> bool {
+        self.meta().namespace.as_ref() != Some(&self.cluster().namespace)
+    }
+
+    /// Returns the name by which the database notes the resource. That of a guest begins with its namespace.
+    fn qualified_name(&self) -> String {
+        match self.namespace().filter(|_| self.is_guest()) {
+            Some(namespace) => format!("{namespace}/{}", self.name_any()),
+            None => self.name_any(),
+        }
+    }
 
     /// Returns the name of the database or of the user.
     fn target(&self) -> &str;
@@ -55,8 +68,11 @@ pub(super) trait Managed:
 impl Managed for KotobaDatabase {
     type Status = KotobaDatabaseStatus;
 
-    fn cluster(&self) -> &str {
-        &self.spec.cluster
+    fn cluster(&self) -> ClusterName {
+        ClusterName {
+            namespace: self.namespace().unwrap_or_default(),
+            name: self.spec.cluster.clone(),
+        }
     }
 
     fn target(&self) -> &str {
@@ -85,8 +101,16 @@ impl Managed for KotobaDatabase {
 impl Managed for KotobaUser {
     type Status = KotobaUserStatus;
 
-    fn cluster(&self) -> &str {
-        &self.spec.cluster
+    fn cluster(&self) -> ClusterName {
+        ClusterName {
+            namespace: self
+                .spec
+                .cluster_namespace
+                .clone()
+                .or(self.namespace())
+                .unwrap_or_default(),
+            name: self.spec.cluster.clone(),
+        }
     }
 
     fn target(&self) -> &str {
@@ -116,6 +140,7 @@ pub(super) struct Listed<K> {
     pub items: Vec<K>,
     /// If the CRD is missing, the empty list does not prove that anyone wanted a resource gone.
     pub is_defined: bool,
+    pub unreadable_namespaces: BTreeSet<String>,
 }
 
 impl<K: Managed> Listed<K> {
@@ -129,7 +154,14 @@ impl<K: Managed> Listed<K> {
     /// Returns whether there is a resource with this name for this database or user.
     pub fn has(&self, resource: &str, target: &str) -> bool {
         let mut items = self.items.iter();
-        items.any(|item| item.target() == target && item.meta().name.as_deref() == Some(resource))
+        items.any(|item| item.target() == target && item.qualified_name() == resource)
+    }
+
+    /// Returns whether it is certain that no resource with this name stands for this database or user.
+    pub fn lacks(&self, resource: &str, target: &str) -> bool {
+        let namespace = resource.split_once('/').map(|(namespace, _)| namespace);
+        let is_unreadable = namespace.is_some_and(|namespace| self.unreadable_namespaces.contains(namespace));
+        self.is_defined && !is_unreadable && !self.has(resource, target)
     }
 
     /// Returns the name of another resource that has the right to the same database or user. That is the one which the
@@ -137,51 +169,58 @@ impl<K: Managed> Listed<K> {
     pub fn rival_of(&self, resource: &K, noted: Option<&str>) -> Option<String> {
         let target = resource.target();
         let holder = noted.filter(|noted| self.has(noted, target)).map(str::to_owned);
-        let oldest = || self.items.iter().find(|item| item.target() == target).map(K::name_any);
-        holder.or_else(oldest).filter(|name| *name != resource.name_any())
+        let oldest = || {
+            self.items
+                .iter()
+                .find(|item| item.target() == target)
+                .map(K::qualified_name)
+        };
+        holder.or_else(oldest).filter(|name| *name != resource.qualified_name())
     }
 }
 
 /// Asks the API server itself, so that a resource which is missing from the list is certainly gone.
-pub(super) async fn list_resources<K: Managed>(client: &Client, cluster: &ClusterName) -> Result<Listed<K>, Error> {
-    let api: Api<K> = Api::namespaced(client.clone(), &cluster.namespace);
-    let mut items = Vec::new();
-    let mut next = ListParams::default().limit(PAGE_ITEMS);
-    let is_defined = loop {
-        let page = match api.list(&next).await {
-            Ok(page) => page,
-            Err(kube::Error::Api(status)) if status.code == NOT_FOUND => break false,
+pub(super) async fn list_resources<K: Managed>(
+    client: &Client,
+    cluster: &ClusterName,
+    namespaces: &BTreeSet<String>,
+) -> Result<Listed<K>, Error> {
+    let mut listed = Listed {
+        items: Vec::new(),
+        is_defined: true,
+        unreadable_namespaces: BTreeSet::new(),
+    };
+    for namespace in namespaces {
+        match list_in::<K>(client, cluster, namespace).await {
+            Ok(items) => listed.items.extend(items),
+            Err(kube::Error::Api(status)) if status.code == NOT_FOUND => listed.is_defined = false,
+            // The operator may have been installed for other namespaces.
+            Err(error) if *namespace != cluster.namespace && refusal(&error).is_some() => {
+                listed.unreadable_namespaces.insert(namespace.clone());
+            }
             Err(source) => {
                 let kind = K::plural(&()).into_owned();
                 let name = format!("of the cluster {}", cluster.name);
                 return Err(observe::Error::Get { kind, name, source }.into());
             }
-        };
-        items.extend(page.items.into_iter().filter(|item| item.cluster() == cluster.name));
-        next.continue_token = page.metadata.continue_.filter(|token| !token.is_empty());
-        if next.continue_token.is_none() {
-            break true;
         }
-    };
-    items.sort_by_cached_key(|item| (item.creation_timestamp(), item.name_any()));
-    Ok(Listed { items, is_defined })
+    }
+    listed
+        .items
+        .sort_by_cached_key(|item| (item.creation_timestamp(), item.qualified_name()));
+    Ok(listed)
 }
 
-/// Writes the condition `Ready`, unless the status says the same already.
-pub(super) async fn report<K: Managed>(
-    context: &Context,
-    resource: &K,
-    verdict: Verdict,
-    seen_in: Option<&str>,
-) -> Result<(), Error> {
-    let ready = verdict.into_condition(ConditionType::Ready, resource.meta().generation.unwrap_or_default());
-    let status = resource.new_status(set_conditions(resource.conditions(), vec![ready], &now()), seen_in);
-    if resource.status() != Some(&status) {
-        still_leading(context)?;
-        let namespace = resource.namespace().unwrap_or_default();
-        let name = resource.name_any();
-        let version = resource.resource_version().unwrap_or_default();
-        write_status_of::<K>(&context.client, (&namespace, &name), &version, &status).await?;
+async fn list_in<K: Managed>(client: &Client, cluster: &ClusterName, namespace: &str) -> Result<Vec<K>, kube::Error> {
+    let api: Api<K> = Api::namespaced(client.clone(), namespace);
+    let mut items = Vec::new();
+    let mut next = ListParams::default().limit(PAGE_ITEMS);
+    loop {
+        let page = api.list(&next).await?;
+        items.extend(page.items.into_iter().filter(|item| item.cluster() == *cluster));
+        next.continue_token = page.metadata.continue_.filter(|token| !token.is_empty());
+        if next.continue_token.is_none() {
+            return Ok(items);
+        }
     }
-    Ok(())
 }

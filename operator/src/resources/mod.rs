@@ -5,23 +5,30 @@
 
 mod cluster;
 mod databases;
+mod guests;
 mod kinds;
 mod queue;
+mod report;
 mod secrets;
 mod users;
+mod watched;
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use kotoba_proto::error::error_chain;
 pub use queue::watch_resources;
+pub use watched::WatchedResources;
 
 use self::cluster::{Reached, Wait};
-use self::kinds::{Listed, Managed, list_resources, report};
+use self::kinds::{Listed, Managed, list_resources};
 use crate::admin::CallError;
-use crate::crd::{ConditionStatus, KotobaDatabase, KotobaUser};
+use crate::crd::{ConditionStatus, KotobaCluster, KotobaDatabase, KotobaUser};
+use crate::metrics::StalledResource;
 use crate::names::ClusterName;
-use crate::reconcile::{Context, Error, is_conflict, is_ending, refusal};
-use crate::status::{REFUSED, Verdict};
+use crate::observe::get;
+use crate::reconcile::{Context, Error, is_conflict, is_ending, now, refusal};
+use crate::status::{Outlook, REFUSED, Verdict};
 
 /// Secrets are not watched, and neither is what people change in the database.
 const RECHECK_AT_REST: Duration = Duration::from_secs(60);
@@ -33,8 +40,9 @@ const NAME_TAKEN: &str = "NameTaken";
 const DEFAULT_DATABASE: &str = "neo4j";
 
 /// What a pass has found so far.
-#[derive(Default)]
 struct Progress {
+    outlook: Outlook,
+    stalled: Vec<StalledResource>,
     is_waiting: bool,
     /// The first failure that no condition shows. The other resources are handled nevertheless.
     failure: Option<Error>,
@@ -42,13 +50,38 @@ struct Progress {
 
 /// Returns when the next pass is due. It is none if only a watch can bring more work.
 pub async fn reconcile_resources(name: &ClusterName, context: &Context) -> Result<Option<Duration>, Error> {
-    let databases = list_resources::<KotobaDatabase>(&context.client, name).await?;
-    let users = list_resources::<KotobaUser>(&context.client, name).await?;
+    let resource = match get::<KotobaCluster>(&context.client, &name.namespace, &name.name).await {
+        Ok(resource) => resource.filter(|resource| resource.metadata.deletion_timestamp.is_none()),
+        Err(error) => return Box::pin(report_unreadable(name, context, error.into())).await,
+    };
+    let deletions = context.watched.databases(name);
+    let mut namespaces = BTreeSet::from([name.namespace.clone()]);
+    let databases = list_resources::<KotobaDatabase>(&context.client, name, &namespaces).await?;
+    let access = resource.iter().flat_map(|resource| &resource.spec.access);
+    namespaces.extend(
+        access
+            .flat_map(|access| &access.namespaces)
+            .map(|admitted| admitted.name.clone()),
+    );
+    namespaces.extend(context.watched.guest_namespaces(name));
+    let mut users = list_resources::<KotobaUser>(&context.client, name, &namespaces).await?;
     let has_resources = !databases.items.is_empty() || !users.items.is_empty();
-    let mut progress = Progress::default();
-    let recheck = match Box::pin(Reached::read(name, context)).await? {
+    let mut progress = Progress::new(Outlook::of(resource.as_ref(), now().0));
+    let recheck = match Box::pin(Reached::read(name, resource, context)).await? {
         Ok(cluster) => {
+            if cluster.listed.databases.iter().any(|database| database.is_restoring) {
+                progress.outlook = Outlook::Changing;
+            }
             let online = Box::pin(databases::reconcile(&cluster, &databases, &mut progress)).await;
+            if progress.failure.is_none() && !progress.is_waiting {
+                context.watched.forget_deletions(name, &deletions);
+            }
+            for user in std::mem::take(&mut users.items) {
+                match guests::refusal(&cluster.spec, &user) {
+                    Some(refusal) => progress.report(context, &user, refusal, None).await,
+                    None => users.items.push(user),
+                }
+            }
             Box::pin(users::reconcile(&cluster, &users, &online, &mut progress)).await;
             progress.is_waiting |= has_resources && cluster.is_replacing_authority();
             has_resources.then_some(RECHECK_AT_REST)
@@ -57,10 +90,15 @@ pub async fn reconcile_resources(name: &ClusterName, context: &Context) -> Resul
             progress.report_wait(context, &databases, &wait).await;
             progress.report_wait(context, &users, &wait).await;
             progress.is_waiting |= has_resources && matches!(wait, Wait::Passing(_));
+            let is_gone = matches!(wait, Wait::NoCluster(_));
+            if is_gone {
+                context.watched.forget_deletions(name, &deletions);
+            }
             // The database may still have the notes of resources that are gone.
-            (!matches!(wait, Wait::NoCluster(_))).then_some(RECHECK_AT_REST)
+            (has_resources || !is_gone).then_some(RECHECK_AT_REST)
         }
     };
+    context.metrics.set_stalled_resources(name, progress.stalled);
     match progress.failure {
         Some(failure) => Err(failure),
         None if progress.is_waiting => Ok(Some(RECHECK_WHILE_WAITING)),
@@ -68,7 +106,30 @@ pub async fn reconcile_resources(name: &ClusterName, context: &Context) -> Resul
     }
 }
 
+/// Tells the users of other namespaces that the operator may not read their cluster.
+async fn report_unreadable(name: &ClusterName, context: &Context, error: Error) -> Result<Option<Duration>, Error> {
+    let Some(cause) = refusal(&error) else {
+        return Err(error);
+    };
+    let guests = list_resources::<KotobaUser>(&context.client, name, &context.watched.guest_namespaces(name)).await?;
+    let mut progress = Progress::new(Outlook::Stalled);
+    for user in guests.living() {
+        progress.report(context, user, Verdict::no(REFUSED, &cause), None).await;
+    }
+    context.metrics.set_stalled_resources(name, progress.stalled);
+    Ok((!guests.items.is_empty()).then_some(RECHECK_AT_REST))
+}
+
 impl Progress {
+    fn new(outlook: Outlook) -> Self {
+        Progress {
+            outlook,
+            stalled: Vec::new(),
+            is_waiting: false,
+            failure: None,
+        }
+    }
+
     fn note<T>(&mut self, outcome: Result<T, Error>) -> Option<T> {
         match outcome {
             Ok(value) => return Some(value),
@@ -90,7 +151,7 @@ impl Progress {
         for resource in resources.living() {
             if matches!(wait, Wait::NoCluster(_)) || resource.readiness() != ConditionStatus::True {
                 let verdict = Verdict::no("WaitingForCluster", message);
-                self.note(report(context, resource, verdict, None).await);
+                self.report(context, resource, verdict, None).await;
             }
         }
     }

@@ -19,7 +19,7 @@ use kube::runtime::{WatchStreamExt, watcher};
 use tokio::time::Instant;
 
 use super::kinds::Managed;
-use super::reconcile_resources;
+use super::{WatchedResources, reconcile_resources};
 use crate::crd::{KotobaCluster, KotobaDatabase, KotobaUser};
 use crate::names::ClusterName;
 use crate::reconcile::{Context, Error, PASS_DEADLINE, RETRY_AFTER_ERROR};
@@ -29,15 +29,19 @@ use crate::run::{PAUSE_FOR_OTHERS, scope};
 const CONCURRENCY: usize = 8;
 
 /// Yields the clusters that need a pass.
-type Changes = BoxStream<'static, watcher::Result<ClusterName>>;
+type Changes<'a> = BoxStream<'a, watcher::Result<ClusterName>>;
 
 /// Never returns. A pass may be dropped at any point, because each of its writes can be repeated.
-pub async fn watch_resources(context: &Context, namespace: Option<&str>) {
-    let watches = [
-        changes_of_clusters(context, namespace),
-        changes_of::<KotobaDatabase>(context, namespace),
-        changes_of::<KotobaUser>(context, namespace),
-    ];
+///
+/// Each scope is a namespace, or none for all.
+pub async fn watch_resources(context: &Context, scopes: &[Option<&str>]) {
+    let watches = scopes.iter().flat_map(|&namespace| {
+        [
+            changes_of_clusters(context, namespace),
+            changes_of::<KotobaDatabase>(context, namespace, WatchedResources::note_database),
+            changes_of::<KotobaUser>(context, namespace, WatchedResources::note_user),
+        ]
+    });
     let changes = stream::select_all(watches).filter_map(async |change| {
         let failed = |error: &watcher::Error| tracing::warn!(%error, "a watch failed; it is opened again");
         change.inspect_err(failed).ok().map(|name| due(name, Duration::ZERO))
@@ -86,20 +90,21 @@ async fn pass(cluster: ClusterName, context: &Context) -> (ClusterName, Option<D
     (cluster, recheck)
 }
 
-fn changes_of<K: Managed>(context: &Context, namespace: Option<&str>) -> Changes {
-    let cluster_of = |resource: K| ClusterName {
-        namespace: resource.namespace().unwrap_or_default(),
-        name: resource.cluster().to_owned(),
-    };
+fn changes_of<'a, K: Managed>(
+    context: &'a Context,
+    namespace: Option<&'a str>,
+    note: fn(&WatchedResources, Option<&str>, &watcher::Event<K>),
+) -> Changes<'a> {
     let events = watcher(scope::<K>(context, namespace), watcher::Config::default());
     events
         .backoff(PAUSE_FOR_OTHERS)
+        .inspect_ok(move |event| note(&context.watched, namespace, event))
         .touched_objects()
-        .map_ok(cluster_of)
+        .map_ok(|resource| resource.cluster())
         .boxed()
 }
 
-fn changes_of_clusters(context: &Context, namespace: Option<&str>) -> Changes {
+fn changes_of_clusters(context: &Context, namespace: Option<&str>) -> Changes<'static> {
     let name_of = |cluster: KotobaCluster| ClusterName {
         namespace: cluster.namespace().unwrap_or_default(),
         name: cluster.name_any(),

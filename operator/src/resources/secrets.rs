@@ -10,12 +10,17 @@ use kotoba_tls::{Identity, is_issued_by};
 use kube::{Resource, ResourceExt};
 
 use super::cluster::Reached;
+use super::kinds::Managed;
 use super::{DEFAULT_DATABASE, PENDING, verdict_of};
-use crate::apply::write_secret;
-use crate::build::secrets::{Data, TLS_TYPE, new_password, renew_certificate};
-use crate::crd::KotobaUser;
-use crate::names::{BOLT_PORT, CLIENT_PORT, MANAGED_BY_LABEL, OPERATOR, PASSWORD_KEY, SOURCE_OF_RESOURCES, USER_LABEL};
-use crate::observe::{SeenSecret, read_secret};
+use crate::apply::{set_owners, write_secret};
+use crate::build::secrets::{Data, NewOwners, TLS_TYPE, new_password, renew_certificate};
+use crate::build::with;
+use crate::crd::{KotobaUser, Metadata};
+use crate::names::{
+    BOLT_PORT, CLIENT_PORT, GENERATED_ANNOTATION, MANAGED_BY_LABEL, OPERATOR, PASSWORD_KEY, SOURCE_OF_RESOURCES,
+    USER_LABEL,
+};
+use crate::observe::{Origin, SeenSecret, password_digest, read_secret, seen_secret};
 use crate::plan::{GENERATED, SECRET_AWAITED_FOR, is_usable_password, password_problem};
 use crate::reconcile::still_leading;
 use crate::status::Verdict;
@@ -69,7 +74,10 @@ pub(super) async fn keep_password(
         None => new_password(),
     };
     if secret.seen.as_ref().is_none_or(|seen| seen.is_own) {
-        secret.write("Opaque", password_data(&secret, user, &text)).await?;
+        let owners = secret.owners_of_password();
+        secret
+            .write("Opaque", password_data(&secret, user, &text), owners)
+            .await?;
     }
     let seen = secret.seen.unwrap_or_default();
     let mark = if seen.is_own { GENERATED } else { "" };
@@ -106,7 +114,9 @@ pub(super) async fn keep_certificate(
         }
     }
     data.extend(connection_data(cluster, user));
-    secret.write(TLS_TYPE, data).await
+    secret
+        .write(TLS_TYPE, data, Vec::from_iter(resource.owner_ref(&())))
+        .await
 }
 
 /// Controllers such as External Secrets create a Secret a moment after the resource.
@@ -156,16 +166,13 @@ fn password_data(secret: &UserSecret<'_>, user: &ManagedUser, password: &str) ->
 impl<'a> UserSecret<'a> {
     async fn read(cluster: &'a Reached<'a>, resource: &'a KotobaUser, name: &'a str) -> Result<Self, Verdict> {
         let spec = &cluster.spec;
-        if spec
-            .security
-            .secrets(&spec.name)
-            .iter()
-            .any(|of_cluster| of_cluster == name)
-        {
+        let of_cluster = spec.security.secrets(&spec.name);
+        if !resource.is_guest() && of_cluster.iter().any(|of_cluster| of_cluster == name) {
             return Err(taken(name));
         }
         let label = (USER_LABEL, &*resource.name_any());
-        let seen = read_secret(&cluster.context.client, &spec.name.namespace, name, label).await;
+        let namespace = resource.namespace().unwrap_or_default();
+        let seen = read_secret(&cluster.context.client, &namespace, name, label).await;
         Ok(UserSecret {
             cluster,
             resource,
@@ -174,29 +181,69 @@ impl<'a> UserSecret<'a> {
         })
     }
 
-    /// The resource owns the Secret, so Kubernetes deletes both together.
-    async fn write(&mut self, type_: &str, data: Data) -> Result<(), Verdict> {
-        let owner = self.resource.owner_ref(&()).unwrap_or_default();
+    /// A generated password lives as long as the data that it opens, so it survives if its resource is pruned and applied again.
+    ///
+    /// It has no owner if a person has replaced it, or if the cluster is in another namespace.
+    fn owners_of_password(&self) -> Vec<OwnerReference> {
+        let is_replaced = self.seen.as_ref().is_some_and(|seen| seen.origin == Origin::Replaced);
+        let certificates = self.cluster.secrets.own(&self.cluster.spec.name.certificates_secret());
+        let owners = certificates.iter().flat_map(|secret| &secret.owners);
+        let kept = owners.filter(|owner| is_set_by_operator(owner) && !is_replaced && !self.resource.is_guest());
+        kept.cloned().collect()
+    }
+
+    async fn write(&mut self, type_: &str, data: Data, mut owners: Vec<OwnerReference>) -> Result<(), Verdict> {
+        let context = self.cluster.context;
+        let common = &self.cluster.spec.common_metadata;
         let is_current = |seen: &SeenSecret| {
-            let is_owner = |other: &OwnerReference| other.uid == owner.uid;
-            seen.owners.iter().any(is_owner) && data.iter().all(|(key, text)| seen.data.get(key) == Some(text))
+            seen.metadata.contains(common) && data.iter().all(|(key, text)| seen.data.get(key) == Some(text))
         };
-        if self.seen.as_ref().is_some_and(is_current) {
-            return Ok(());
+        if !self.seen.as_ref().is_some_and(is_current) {
+            still_leading(context).map_err(verdict_of)?;
+            let written = write_secret(&context.client, &self.build(type_, data, &owners)).await;
+            self.seen = Some(seen_secret(true, written.map_err(verdict_of)?));
         }
+        let Some(seen) = &self.seen else {
+            return Ok(());
+        };
+        owners.extend(seen.owners.iter().filter(|owner| !is_set_by_operator(owner)).cloned());
+        if owners != seen.owners {
+            still_leading(context).map_err(verdict_of)?;
+            let change = NewOwners {
+                secret: self.name.to_owned(),
+                version: seen.version.clone(),
+                owners,
+                metadata: Metadata::default(),
+            };
+            let written = set_owners(&context.client, &self.resource.namespace().unwrap_or_default(), &change).await;
+            self.seen = Some(seen_secret(true, written.map_err(verdict_of)?));
+        }
+        Ok(())
+    }
+
+    /// The owners and the digest of the password are written only with a new Secret.
+    fn build(&self, type_: &str, data: Data, owners: &[OwnerReference]) -> Secret {
         let labels = [
             (MANAGED_BY_LABEL, OPERATOR.to_owned()),
             (USER_LABEL, self.resource.name_any()),
         ];
-        let secret = Secret {
-            metadata: ObjectMeta {
-                name: Some(self.name.to_owned()),
-                namespace: self.resource.namespace(),
-                resource_version: self.seen.as_ref().map(|seen| seen.version.clone()),
-                labels: Some(labels.map(|(key, value)| (key.to_owned(), value)).into()),
-                owner_references: Some(vec![owner]),
-                ..ObjectMeta::default()
-            },
+        let is_new = self.seen.is_none();
+        let digest = data
+            .get(PASSWORD_KEY)
+            .map(|password| password_digest(password.as_bytes()));
+        let own = ObjectMeta {
+            name: Some(self.name.to_owned()),
+            namespace: self.resource.namespace(),
+            resource_version: self.seen.as_ref().map(|seen| seen.version.clone()),
+            labels: Some(labels.map(|(key, value)| (key.to_owned(), value)).into()),
+            annotations: digest
+                .filter(|_| is_new)
+                .map(|digest| [(GENERATED_ANNOTATION.to_owned(), digest)].into()),
+            owner_references: is_new.then(|| owners.to_vec()),
+            ..ObjectMeta::default()
+        };
+        Secret {
+            metadata: with(own, &self.cluster.spec.common_metadata),
             type_: Some(type_.to_owned()),
             data: Some(
                 data.into_iter()
@@ -204,17 +251,10 @@ impl<'a> UserSecret<'a> {
                     .collect(),
             ),
             ..Secret::default()
-        };
-        still_leading(self.cluster.context).map_err(verdict_of)?;
-        let written = write_secret(&self.cluster.context.client, &secret)
-            .await
-            .map_err(verdict_of)?;
-        self.seen = Some(SeenSecret {
-            uid: written.uid().unwrap_or_default(),
-            version: written.resource_version().unwrap_or_default(),
-            is_own: true,
-            ..SeenSecret::default()
-        });
-        Ok(())
+        }
     }
+}
+
+fn is_set_by_operator(owner: &OwnerReference) -> bool {
+    ["KotobaUser", "KotobaCluster", "PersistentVolumeClaim"].contains(&owner.kind.as_str())
 }

@@ -6,7 +6,7 @@ use kotoba_proto::v1::{self, ListedUser, ManagedUser, RemoveManagedUserRequest, 
 use kube::ResourceExt;
 
 use super::cluster::Reached;
-use super::kinds::{Listed, Managed, report};
+use super::kinds::{Listed, Managed};
 use super::secrets::{self, Password};
 use super::{NAME_TAKEN, Progress, database_name, failed};
 use crate::crd::{GrantedRole, KotobaUser};
@@ -43,7 +43,7 @@ pub(super) async fn reconcile(
     }
     for resource in resources.living() {
         let verdict = progress.judge(users.keep(resource).await);
-        progress.note(report(cluster.context, resource, verdict, None).await);
+        progress.report(cluster.context, resource, verdict, None).await;
     }
 }
 
@@ -59,9 +59,7 @@ impl Users<'_> {
     /// A user that `spec.access.users` has taken over is removed too. The pass over the cluster creates it again, without the
     /// rights and logins of the resource.
     fn unwanted(&self) -> Vec<String> {
-        let is_unwanted = |name: &str, resource: &str| {
-            self.is_in_spec(name) || (self.resources.is_defined && !self.resources.has(resource, name))
-        };
+        let is_unwanted = |name: &str, resource: &str| self.is_in_spec(name) || self.resources.lacks(resource, name);
         let stored = self.stored.iter();
         let unwanted =
             stored.filter(|(name, user)| noted_resource(user).is_some_and(|resource| is_unwanted(name, resource)));
@@ -201,7 +199,7 @@ fn wanted_user(resource: &KotobaUser) -> ManagedUser {
         .or(spec.grants.first().map(|grant| &grant.database));
     ManagedUser {
         name: resource.target().to_owned(),
-        note: format!("{NOTE}{}", resource.name_any()),
+        note: format!("{NOTE}{}", resource.qualified_name()),
         source: String::new(),
         home: home.map(|home| database_name(home).to_owned()),
         grants: grants

@@ -51,6 +51,7 @@ pub(super) fn all(view: &View<'_>) -> Vec<Condition> {
             ConditionType::ChangesRecorded => changes::recorded(view)?,
             ConditionType::Following => changes::following(view)?,
             ConditionType::TokensAccepted => super::issuers::tokens_accepted(view)?,
+            ConditionType::ReplicasFollowed => copies::replicas_followed(view)?,
             ConditionType::Archiving => return None,
             ConditionType::Writable => super::writable::of(view),
             ConditionType::SurvivesZoneLoss => super::placement::survives_zone_loss(view)?,
@@ -76,6 +77,7 @@ fn ready(view: &View<'_>) -> Verdict {
         Predicate::DisksNotEmpty,
         Predicate::RestoreFailed,
         Predicate::MigrationFailed,
+        Predicate::MigrationRefused,
     ] {
         if let Some(message) = view.waits_for(still) {
             return Verdict::no(still.as_str(), message);
@@ -114,6 +116,9 @@ fn ready(view: &View<'_>) -> Verdict {
             return Verdict::unknown(part.reason, part.message);
         }
     }
+    if let Some(message) = security::former_certificates(view) {
+        return Verdict::no("CertificatesLoading", message);
+    }
     if let Some(pending) = security::pending(view) {
         return Verdict::no("AccessPending", pending);
     }
@@ -139,7 +144,10 @@ pub(super) fn available(view: &View<'_>) -> Verdict {
         return Verdict::no(Predicate::Restoring.as_str(), recovery.message);
     }
     let verdict = match view.observed.database.catalogue() {
-        Some(catalogue) => served_by(catalogue),
+        Some(catalogue) => match served_by(catalogue) {
+            served if served.status == ConditionStatus::True => without_endpoints(view).unwrap_or(served),
+            unserved => unserved,
+        },
         None => unserved(view),
     };
     // The pass that first sees a founded database has not asked it yet.
@@ -152,6 +160,19 @@ pub(super) fn available(view: &View<'_>) -> Verdict {
         ),
         _ => verdict,
     }
+}
+
+/// Members that work serve no client while their pods are unready, for example because of a sidecar.
+fn without_endpoints(view: &View<'_>) -> Option<Verdict> {
+    if (0..view.plan.slots).any(|slot| view.observed.pod(slot).is_some_and(|pod| pod.ready)) {
+        return None;
+    }
+    let are_new = view.members.iter().all(|member| view.is_starting(member));
+    let reason = if are_new { "Bootstrapping" } else { "NoEndpoints" };
+    Some(Verdict::no(
+        reason,
+        "the members run, but no pod is ready, so the Service has no endpoints",
+    ))
 }
 
 fn served_by(catalogue: &Catalogue) -> Verdict {
@@ -213,6 +234,8 @@ fn progressing(view: &View<'_>) -> Verdict {
         let reason = match wait.predicate {
             told @ (Predicate::ScaleInRefused
             | Predicate::MoveRefused
+            | Predicate::ShrinkRefused
+            | Predicate::MigrationRefused
             | Predicate::CopiesRefused
             | Predicate::PartitionsRefused
             | Predicate::RegionsRefused
@@ -275,19 +298,24 @@ fn progressing(view: &View<'_>) -> Verdict {
     }
 }
 
-/// Waiting does not help, so that Flux and others that follow kstatus stop waiting. A pause and a suspension are wanted.
+/// Waiting does not help, so that Flux and others that follow kstatus stop waiting. They would wait for a paused or
+/// suspended cluster for ever too.
 fn stalled(view: &View<'_>) -> Verdict {
     let progressing = progressing(view);
     let waits_for = view.plan.waits.as_ref().map(|wait| wait.predicate);
     let stuck = match waits_for {
-        Some(Predicate::Paused | Predicate::Suspended) => None,
+        Some(rule @ (Predicate::Paused | Predicate::Suspended)) => {
+            Some(Verdict::yes(rule.as_str(), progressing.message))
+        }
         _ if view.refusal().is_some() => Some(Verdict::yes(REFUSED, progressing.message)),
+        _ if view.awaits_automatic_replacement() => None,
         Some(rule) if rule.needs_person() => Some(Verdict::yes(rule.as_str(), progressing.message)),
         _ => stuck::any(view).or_else(|| {
             let message = format!("{}. {}", progressing.message, stuck::what_to_check(view));
             (progressing.reason == "Stalled").then(|| Verdict::yes("NoProgress", message))
         }),
     };
+    let stuck = stuck.or_else(|| stuck::unready(view, ready(view)));
     stuck.unwrap_or_else(|| Verdict::no("NotStalled", "nothing is stuck"))
 }
 
@@ -367,7 +395,10 @@ fn degraded(view: &View<'_>) -> Verdict {
     if view.cluster_id.is_none() {
         return Verdict::not_initialized();
     }
-    let lost = slots_with(view, |member| member.state == MemberState::Lost);
+    // A member whose Kubernetes node is gone has no process, and so no id of a disk.
+    let lost = slots_with(view, |member| {
+        member.state == MemberState::Lost && member.disk_id.is_some()
+    });
     if !lost.is_empty() {
         return Verdict::yes(
             "LostVolume",

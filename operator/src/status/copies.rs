@@ -58,6 +58,17 @@ fn advice(view: &View<'_>, catalogue: &Catalogue) -> String {
     }
 }
 
+/// Returns none unless an autoscaler has asked for fewer members than there are copies.
+pub(super) fn replicas_followed(view: &View<'_>) -> Option<Verdict> {
+    let asked = view.cluster.ignored_replicas?;
+    let kept = view.cluster.replicas;
+    let message = format!(
+        "an autoscaler has set spec.replicas to {asked}, which would delete copies, so the cluster keeps {kept} members: set the \
+         autoscaler's minimum to {kept}"
+    );
+    Some(Verdict::no("WouldDeleteCopies", message))
+}
+
 /// Reports a factor in the spec that the database does not have, and that no edit has asked for.
 pub(super) fn difference(view: &View<'_>) -> Option<Verdict> {
     let (named, actual) = (view.cluster.replication_factor, view.current()?.replication_factor);

@@ -2,6 +2,7 @@
 
 use super::View;
 use crate::observe::{Host, HostState};
+use crate::plan::Predicate;
 
 /// A pod on a Kubernetes node that is not there, and what a person can do: only a person may say that the machine is off, and
 /// until then its pod may still run and write.
@@ -15,8 +16,14 @@ pub(super) fn lost(view: &View<'_>) -> Option<String> {
         }
         let lost = seen.claim.as_ref()?.lost_host.as_ref().filter(|_| host.is_none())?;
         Some(format!(
-            "pod {pod} has no Kubernetes node, and its volume {claim} was on {lost}, which does not exist any more: bring \
-             that back, or, if the disk is lost, delete the claim {claim}, and its pod gets an empty disk"
+            "pod {pod} has no Kubernetes node, and its volume {claim} was on {lost}, which does not exist any more: {}",
+            match view.waits_for(Predicate::LostVolume) {
+                Some(_) => "see the condition VolumesHealthy".to_owned(),
+                None => format!(
+                    "bring that back, or, if the disk is lost, annotate the claim {claim} with \
+                     kotoba.dev/deletion-allowed=true and delete it, and its pod gets an empty disk"
+                ),
+            }
         ))
     })
 }

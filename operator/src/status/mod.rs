@@ -5,6 +5,7 @@ mod changes;
 mod conditions;
 mod connection;
 mod copies;
+mod dependents;
 mod due;
 mod hosts;
 mod impairments;
@@ -21,6 +22,7 @@ mod security;
 mod stuck;
 mod verdict;
 mod volumes;
+mod work;
 mod writable;
 
 use std::collections::BTreeSet;
@@ -28,6 +30,7 @@ use std::collections::BTreeSet;
 pub use backups::{NOT_CONFIGURED, Protection};
 pub use changes::failing_job;
 pub use copies::TOO_FEW_COPIES;
+pub use dependents::{Outlook, recheck_when_idle};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use k8s_openapi::jiff::SignedDuration;
 pub use notices::{Notice, Severity, notices};
@@ -37,10 +40,11 @@ pub use verdict::Verdict;
 use crate::apply::{Applied, Done, Refusals, StepOutcome};
 use crate::crd::{
     AppliedScale, BackupSummary, Bootstrap, BootstrapState, ConditionStatus, ConditionType, Health,
-    KotobaClusterStatus, MemberState, MemberSummary, Operation, PartitionSummary, set_conditions,
+    KotobaClusterStatus, MemberState, MemberSummary, Operation, PartitionSummary, ReplacementMode, Work,
+    set_conditions,
 };
 use crate::observe::{Catalogue, Observed};
-use crate::plan::{Plan, Predicate, Step, applied_scale, migration_state, recovery_status, wanted_scale};
+use crate::plan::{Activity, Plan, Predicate, Step, applied_scale, migration_state, recovery_status, wanted_scale};
 use crate::validate::{Invalid, ValidatedCluster};
 
 /// How often a status is written in which only the time of observation is new. Every write goes to every watcher.
@@ -61,6 +65,7 @@ struct View<'a> {
     applied: &'a Applied,
     members: &'a [MemberSummary],
     cluster_id: Option<&'a str>,
+    work: Option<Work>,
     /// What is being done, once that is derived.
     operation: Option<Operation>,
 }
@@ -109,6 +114,17 @@ impl<'a> View<'a> {
                 .all(|member| self.is_starting(member) || matches!(member.health, Health::Alive | Health::Unknown))
     }
 
+    fn work_advanced_at(&self) -> Option<&Time> {
+        self.work.as_ref()?.advanced_at.as_ref()
+    }
+
+    /// Returns whether the operator only waits for the time after which it replaces a lost member.
+    fn awaits_automatic_replacement(&self) -> bool {
+        self.cluster.replacement.mode == ReplacementMode::Automatic
+            && self.plan.activity == Activity::AtRest
+            && self.waits_for(Predicate::LostVolume).is_some()
+    }
+
     fn failure(&self) -> Option<&'a str> {
         match &self.applied.step {
             StepOutcome::Failed(message) | StepOutcome::Refused(message) => Some(message),
@@ -138,6 +154,7 @@ pub fn derive(
         applied,
         members: &members,
         cluster_id: cluster_id.as_deref(),
+        work: work::of(observed, now),
         operation: None,
     };
     view.operation = operation::of(&view, now);
@@ -161,6 +178,7 @@ pub fn derive(
         selector: Some(cluster.name.selector_text()),
         leader: leader(cluster, observed),
         default_image: default_image(cluster, observed),
+        storage_size: cluster.storage_limit.as_ref().map(|_| cluster.storage_size.clone()),
         partitions: view.current().map(partitions),
         scale: Some(match applied.step {
             StepOutcome::Done(Done::Scaled { .. }) => wanted_scale(cluster, observed),
@@ -185,6 +203,7 @@ pub fn derive(
             None => Some(view.protection().summary()).filter(|summary| *summary != BackupSummary::default()),
         },
         operation: view.operation,
+        work: view.work,
         conditions: set_conditions(&before.conditions, conditions, now),
         cluster_id,
         members,
@@ -298,6 +317,7 @@ fn leaving(view: &View<'_>) -> Vec<i64> {
     let about = match &view.plan.step {
         Some(Step::Drain(step)) => Some(step.member_id),
         Some(Step::Join(step)) => step.replaces,
+        Some(Step::DeleteClaim(step)) => step.replaces,
         Some(
             Step::Bootstrap(_)
             | Step::Rebalance { .. }
@@ -305,7 +325,6 @@ fn leaving(view: &View<'_>) -> Vec<i64> {
             | Step::OrderRegions(_)
             | Step::CancelDrain(_)
             | Step::Remove(_)
-            | Step::DeleteClaim(_)
             | Step::DeletePod(_)
             | Step::ResizePod(_)
             | Step::RecreateStatefulSet(_),

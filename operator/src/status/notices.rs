@@ -8,6 +8,7 @@ use super::{REFUSED, TOO_FEW_COPIES};
 use crate::crd::{
     ConditionStatus, ConditionType, KotobaClusterStatus, MemberState, MemberSummary, OperationType, truth_of,
 };
+use crate::validate::quantity;
 
 /// An event to be, about the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,11 +63,11 @@ const fn coming(from: From, transition: Transition) -> Transition {
     Transition { from, ..transition }
 }
 
-const TRANSITIONS: [Transition; 28] = {
+const TRANSITIONS: [Transition; 32] = {
     use ConditionStatus::{False, True};
     use ConditionType::{
         Available, BackupFresh, Balanced, ClusterIdConsistent, Degraded, DeletionProtected, Exposed, Initialized,
-        Progressing, QuorumAtRisk, Restorable, SurvivesRegionLoss, VolumesHealthy,
+        Progressing, QuorumAtRisk, ReplicasFollowed, Restorable, SurvivesRegionLoss, VolumesHealthy,
     };
     use Severity::{Normal, Warning};
     [
@@ -84,6 +85,18 @@ const TRANSITIONS: [Transition; 28] = {
             transition((Balanced, True, None), Normal, "RebalanceFinished"),
         ),
         transition((Progressing, False, Some("ScaleInRefused")), Warning, "ScaleInRefused"),
+        transition((Progressing, False, Some("ShrinkRefused")), Warning, "ShrinkRefused"),
+        transition(
+            (Progressing, False, Some("MigrationRefused")),
+            Warning,
+            "MigrationRefused",
+        ),
+        transition((ReplicasFollowed, False, None), Warning, "ScaleIgnored"),
+        transition(
+            (VolumesHealthy, False, Some("LimitReached")),
+            Warning,
+            "StorageLimitReached",
+        ),
         transition((Progressing, False, Some("InvalidSpec")), Warning, "InvalidSpec"),
         transition((Progressing, False, Some(REFUSED)), Warning, REFUSED),
         transition((Progressing, True, Some("Stalled")), Warning, "Stalled"),
@@ -121,6 +134,8 @@ pub fn notices(before: &KotobaClusterStatus, after: &KotobaClusterStatus) -> Vec
         .chain(leaving(before, after))
         .chain(failed(before, after))
         .chain(password_changed(before, after))
+        .chain(copies_lowered(before, after))
+        .chain(volumes_grown(before, after))
         .collect()
 }
 
@@ -276,6 +291,25 @@ fn failed(before: &KotobaClusterStatus, after: &KotobaClusterStatus) -> Option<N
         severity: Severity::Warning,
         reason: "StepFailed",
         note: message,
+    })
+}
+
+fn copies_lowered(before: &KotobaClusterStatus, after: &KotobaClusterStatus) -> Option<Notice> {
+    let copies = |status: &KotobaClusterStatus| status.partitions.as_ref()?.replication_factor;
+    let (former, present) = copies(before).zip(copies(after))?;
+    (present < former).then(|| Notice {
+        severity: Severity::Warning,
+        reason: "CopiesLowered",
+        note: format!("the number of copies of each partition has fallen from {former} to {present}"),
+    })
+}
+
+fn volumes_grown(before: &KotobaClusterStatus, after: &KotobaClusterStatus) -> Option<Notice> {
+    let (former, present) = before.storage_size.as_ref().zip(after.storage_size.as_ref())?;
+    (quantity(present) > quantity(former)).then(|| Notice {
+        severity: Severity::Normal,
+        reason: "VolumesGrowing",
+        note: format!("the volumes grow from {former} to {present}"),
     })
 }
 

@@ -26,6 +26,7 @@ pub(super) fn of(view: &View<'_>, now: &Time) -> Option<Operation> {
     let before = before.filter(|operation| operation.type_ == type_);
     let started_at = before.map_or(now, |operation| &operation.started_at);
     let (progress, progressed_at) = progress::since(before, progress::left(view), now);
+    let progressed_at = (view.work_advanced_at()).map_or(progressed_at.clone(), |at| progressed_at.max(at.clone()));
     let moves = view.current().map(|catalogue| &catalogue.rebalance);
     let mut operation = Operation {
         type_,
@@ -78,6 +79,8 @@ fn phase_of_wait(predicate: Predicate) -> &'static str {
         Predicate::ResizePending => "ResizePod",
         Predicate::ScaleInRefused
         | Predicate::MoveRefused
+        | Predicate::ShrinkRefused
+        | Predicate::MigrationRefused
         | Predicate::CopiesRefused
         | Predicate::PartitionsRefused
         | Predicate::RegionsRefused => "Refused",

@@ -14,7 +14,7 @@ use crate::validate::quantity;
 
 /// An operation that has not moved for so long is said to be stalled. Longer than a member may take to start (the startup
 /// probe gives it ten minutes) and than the move of one partition should.
-const STALLED_AFTER: SignedDuration = SignedDuration::from_mins(10);
+pub(super) const STALLED_AFTER: SignedDuration = SignedDuration::from_mins(10);
 
 /// What is left to do, in the units of the operation; none while that cannot be seen.
 pub(super) fn left(view: &View<'_>) -> Option<i32> {

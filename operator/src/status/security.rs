@@ -7,7 +7,7 @@ use super::View;
 use super::conditions::listing;
 use super::verdict::Verdict;
 use crate::crd::{ConditionStatus, MemberTls, PasswordChange, Role, SecuritySummary};
-use crate::plan::{Activity, CertificateStep, SECURE_SCHEME, users_certificate};
+use crate::plan::{Activity, CertificateStep, SECURE_SCHEME, retired_authorities, users_certificate};
 
 /// A kubelet brings a changed Secret to its pods in about a minute.
 const ROTATION_PATIENCE: SignedDuration = SignedDuration::from_mins(5);
@@ -111,6 +111,9 @@ pub(super) fn tls_ready(view: &View<'_>) -> Verdict {
     if let Some(message) = blocked_rotation(view) {
         return Verdict::no("RotationBlocked", message);
     }
+    if let Some(message) = former_certificates(view) {
+        return Verdict::no("Loading", message);
+    }
     let verdict = between_members(view);
     if verdict.status != ConditionStatus::True {
         return verdict;
@@ -157,6 +160,22 @@ pub(super) fn tls_ready(view: &View<'_>) -> Verdict {
             ),
         },
     }
+}
+
+/// Describes the members that still serve certificates of a CA whose Secrets were deleted. They do not answer the operator.
+pub(super) fn former_certificates(view: &View<'_>) -> Option<String> {
+    view.observed.secrets.files.as_ref()?;
+    let slots = view.observed.slots.iter();
+    let silent =
+        slots.filter(|(_, seen)| seen.pod.as_ref().is_some_and(|pod| pod.running) && seen.process.identity().is_none());
+    let pods = Vec::from_iter(silent.map(|(slot, _)| view.cluster.name.pod(*slot)));
+    (!pods.is_empty() && !retired_authorities(view.cluster, view.observed).is_empty()).then(|| {
+        format!(
+            "the certificates of the new CA are not loaded in {} yet, which takes a kubelet about a minute; clients trust both CAs \
+             until then",
+            listing(pods)
+        )
+    })
 }
 
 pub(super) fn unloaded(view: &View<'_>) -> Vec<String> {

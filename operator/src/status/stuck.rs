@@ -1,13 +1,16 @@
 //! Troubles that waiting does not end and that the plan does not wait for by name. Each message says what to do.
 
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::SignedDuration;
 
+use super::progress::STALLED_AFTER;
 use super::verdict::Verdict;
 use super::{View, security};
-use crate::crd::{ConditionStatus, ConditionType, OperationType};
+use crate::crd::{ConditionStatus, ConditionType, OperationType, condition_of};
 use crate::observe::Pod;
 use crate::plan::{Drift, drift};
 
+const NOT_READY: &str = "NotReady";
 /// The first attempts of a founding fail until the names of new pods can be resolved.
 const FOUNDING_PATIENCE: SignedDuration = SignedDuration::from_mins(1);
 /// A registry may be unreachable for a moment.
@@ -33,8 +36,13 @@ pub(super) fn of_resources(view: &View<'_>) -> Option<Verdict> {
 fn expansion(view: &View<'_>) -> Option<Verdict> {
     let failed = super::volumes::sizes(view).filter(|verdict| verdict.reason == "ResizeFailed")?;
     let message = format!(
-        "{}. Set spec.storage.size back, or give each member a new volume with `kubectl kotoba move POD`",
-        failed.message
+        "{}. {}, or give each member a new volume with `kubectl kotoba move POD`",
+        failed.message,
+        if view.cluster.storage_limit.is_some() {
+            "Remove spec.storage.maxSize"
+        } else {
+            "Set spec.storage.size back"
+        }
     );
     Some(Verdict::yes(failed.reason, message))
 }
@@ -107,6 +115,29 @@ pub(super) fn what_to_check(view: &View<'_>) -> String {
         ),
         None => advice,
     }
+}
+
+/// Returns the verdict on a cluster that stays unready although nothing is being done, for example because a member is down.
+pub(super) fn unready(view: &View<'_>, ready: Verdict) -> Option<Verdict> {
+    let before = &view.observed.recorded;
+    let is_old = |time: &Time| view.observed.now.duration_since(time.0) >= STALLED_AFTER;
+    let has_lasted = |type_, status: ConditionStatus| {
+        let condition = condition_of(&before.conditions, type_);
+        condition
+            .is_some_and(|condition| condition.status != status.as_str() && is_old(&condition.last_transition_time))
+    };
+    // After a suspension or an operation, the wait begins again.
+    let was_resumed = condition_of(&before.conditions, ConditionType::Stalled)
+        .is_some_and(|stalled| stalled.reason != NOT_READY && !is_old(&stalled.last_transition_time))
+        || before.observed_generation != Some(view.cluster.generation);
+    let is_idle = view.operation.is_none()
+        && has_lasted(ConditionType::Progressing, ConditionStatus::True)
+        && view.work_advanced_at().is_none_or(is_old)
+        && !view.awaits_automatic_replacement();
+    let stays_unready =
+        ready.status != ConditionStatus::True && has_lasted(ConditionType::Ready, ConditionStatus::True);
+    (is_idle && stays_unready && !was_resumed)
+        .then(|| Verdict::yes(NOT_READY, format!("{}. {}", ready.message, what_to_check(view))))
 }
 
 /// An operation has its own check for progress.

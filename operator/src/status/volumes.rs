@@ -5,7 +5,7 @@ use super::conditions::listing;
 use super::verdict::Verdict;
 use crate::crd::MemberState;
 use crate::observe::Claim;
-use crate::plan::{Predicate, to_be_moved};
+use crate::plan::{Predicate, needs_room, to_be_moved};
 use crate::validate::quantity;
 
 pub(super) fn healthy(view: &View<'_>) -> Verdict {
@@ -14,7 +14,7 @@ pub(super) fn healthy(view: &View<'_>) -> Verdict {
     }
     if let Some(lost) = view.members.iter().find(|member| member.state == MemberState::Lost) {
         let what_to_do = view.waits_for(Predicate::LostVolume).map_or_else(
-            || format!("pod {} has an empty disk where a member with data was", lost.slot),
+            || format!("pod {} has lost the disk of its member", lost.slot),
             str::to_owned,
         );
         return Verdict::no("LostVolume", what_to_do);
@@ -28,7 +28,19 @@ pub(super) fn healthy(view: &View<'_>) -> Verdict {
     }
     sizes(view)
         .or_else(|| other_class(view))
+        .or_else(|| limit_reached(view))
         .unwrap_or_else(|| Verdict::yes("Ok", "all volumes are bound at their size"))
+}
+
+fn limit_reached(view: &View<'_>) -> Option<Verdict> {
+    let size = &view.cluster.storage_size;
+    let limit = view
+        .cluster
+        .storage_limit
+        .as_ref()
+        .filter(|limit| quantity(limit) <= quantity(size))?;
+    let message = format!("the volumes are filling up, and cannot grow beyond {limit}: raise spec.storage.maxSize");
+    needs_room(view.current()?, size).then(|| Verdict::no("LimitReached", message))
 }
 
 /// Only an edit moves members, so a resource that was created over old disks can name a class that they do not have.

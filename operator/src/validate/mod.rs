@@ -3,7 +3,9 @@
 //! The API server has checked most of this by the CRD's rules. It is checked again because an older CRD may
 //! still be installed; a wrong value must become a condition here, never a half-made cluster.
 
+mod metadata;
 mod read_replicas;
+mod replicas;
 mod security;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
@@ -29,7 +31,9 @@ const MAX_NAME_LENGTH: usize = 40;
 const MAX_REPLICAS: u32 = 100;
 /// The processor time that a member asks for where the spec neither asks nor limits.
 const DEFAULT_CPU: &str = "100m";
-/// The memory that it asks for beside its caches, in MiB.
+/// The memory that a member plans with if it has no limit, in MiB.
+pub const PLANNED_MEMORY_MIB: i64 = 2048;
+/// The memory that it needs beside its caches, in MiB.
 const BESIDE_CACHES_MIB: i64 = 192;
 /// The default of the first release, whose CRD also wrote it into resources.
 pub const FIRST_DEFAULT_MEMORY: &str = "256Mi";
@@ -53,13 +57,23 @@ pub struct ValidatedCluster {
     /// The operator's own, whatever the spec names.
     pub default_image: Option<String>,
     pub image_pull_policy: PullPolicy,
+    /// The number of members. It is never 0, because a suspended cluster keeps its members.
     pub replicas: u32,
+    /// The value of `spec.replicas`, if an autoscaler has set it and it is not followed.
+    pub ignored_replicas: Option<u32>,
     /// 0: the database's default.
     pub replication_factor: u32,
     pub auto_scale: Option<bool>,
     /// 0: the database's default.
     pub partition_count: u32,
+    /// `plan::settle` replaces the size of the spec with the one that the volumes are to have.
     pub storage_size: String,
+    /// The size up to which the volumes grow by themselves.
+    pub storage_limit: Option<String>,
+    pub forces_shrink: bool,
+    /// Why the volumes keep a larger size than the spec names. `plan::settle` sets it.
+    pub refused_shrink: Option<String>,
+    pub common_metadata: Metadata,
     pub storage_class: Option<String>,
     pub claim_template: ClaimTemplate,
     /// CPU and memory of each pod.
@@ -105,7 +119,7 @@ pub enum Invalid {
         "metadata.name {0:?} must start with a letter, have only lower-case letters, digits and '-', and at most {MAX_NAME_LENGTH} characters: make the cluster under another name"
     )]
     Name(String),
-    #[error("spec.replicas is {0}, and must be from 1 to {MAX_REPLICAS}")]
+    #[error("spec.replicas is {0}, and must be from 0 to {MAX_REPLICAS}")]
     Replicas(i32),
     #[error("spec.{field} is {value}, and must be at least 1")]
     BelowOne { field: &'static str, value: i32 },
@@ -136,6 +150,10 @@ pub enum Invalid {
     },
     #[error("spec.storage.size {0:?} is not a quantity such as 20Gi")]
     StorageSize(String),
+    #[error("spec.storage.maxSize {0:?} is not a quantity of at least spec.storage.size")]
+    StorageLimit(String),
+    #[error("spec.commonMetadata has the key {0}, but the prefix kotoba.dev is reserved: remove that key")]
+    ReservedKey(String),
     #[error(
         "spec.image is empty and the operator has no default image: set spec.image, or start the operator with --cluster-image"
     )]
@@ -153,6 +171,11 @@ pub enum Invalid {
 }
 
 impl ValidatedCluster {
+    /// Returns the common labels and annotations that `storage.claimTemplate` does not override.
+    pub fn common_claim_metadata(&self) -> Metadata {
+        self.common_metadata.without(&self.claim_template.metadata)
+    }
+
     /// Returns the fields that decide the number of copies and of partitions, as the status records them.
     pub fn scale(&self) -> AppliedScale {
         AppliedScale {
@@ -169,6 +192,12 @@ pub fn validate(cluster: &KotobaCluster, default_image: Option<&str>) -> Result<
     if quantity(&spec.storage.size).is_none_or(|bytes| bytes < 1.0) {
         return Err(Invalid::StorageSize(spec.storage.size.clone()));
     }
+    let limit = spec.storage.max_size.as_ref();
+    if let Some(limit) = limit.filter(|limit| quantity(limit) < quantity(&spec.storage.size)) {
+        return Err(Invalid::StorageLimit(limit.clone()));
+    }
+    let common_metadata = metadata::common(&spec.common_metadata, &name_of(cluster)?)?;
+    let replicas = replicas::wanted(cluster)?;
     Ok(ValidatedCluster {
         name: name_of(cluster)?,
         uid: cluster.uid().ok_or(Invalid::Incomplete("uid"))?,
@@ -179,18 +208,21 @@ pub fn validate(cluster: &KotobaCluster, default_image: Option<&str>) -> Result<
         image: image_of(spec.image.as_deref(), default_image)?,
         default_image: default_image.map(str::to_owned),
         image_pull_policy: spec.image_pull_policy,
-        replicas: replicas_of(spec.replicas)?,
+        replicas,
+        ignored_replicas: Some(spec.replicas.unsigned_abs()).filter(|asked| (1..replicas).contains(asked)),
         replication_factor: at_least_one("replicationFactor", spec.replication_factor)?,
         auto_scale: spec.auto_scale,
         partition_count: at_least_one("partitions", spec.partitions)?,
         storage_size: spec.storage.size.clone(),
+        storage_limit: limit.cloned(),
+        forces_shrink: spec.storage.force_shrink,
+        refused_shrink: None,
         storage_class: spec.storage.storage_class_name.clone(),
         claim_template: spec.storage.claim_template.clone().unwrap_or_default(),
         config: config_of(&spec.config)?,
         compute: compute_of(&spec.resources, &spec.config)?,
-        memory_is_default: !spec.resources.requests.contains_key("memory")
-            && !spec.resources.limits.contains_key("memory"),
-        overlay: Overlay::check(&spec.pod_template)?,
+        memory_is_default: is_memory_default(&spec.resources),
+        overlay: Overlay::check(&metadata::add_to_template(&spec.pod_template, &common_metadata))?,
         service: spec.service.clone(),
         expose: spec
             .expose
@@ -202,7 +234,7 @@ pub fn validate(cluster: &KotobaCluster, default_image: Option<&str>) -> Result<
         has_disruption_budget: spec.disruption_budget.enabled,
         service_account: spec.service_account.metadata.clone(),
         topology: spec.topology.clone(),
-        read_groups: read_replicas::groups_of(spec, &name_of(cluster)?)?,
+        read_groups: read_replicas::groups_of(spec, &name_of(cluster)?, &common_metadata)?,
         restart: cluster.annotations().get(RESTART_ANNOTATION).cloned(),
         reclaim: spec.storage.reclaim.clone(),
         update: spec.update.clone(),
@@ -212,7 +244,8 @@ pub fn validate(cluster: &KotobaCluster, default_image: Option<&str>) -> Result<
         neo4j: spec.bootstrap.clone().and_then(|bootstrap| bootstrap.neo4j),
         changes: spec.changes,
         follow: spec.follow.clone(),
-        suspend: spec.suspend,
+        common_metadata,
+        suspend: spec.suspend || spec.replicas == 0,
         paused: annotation(cluster, PAUSED_ANNOTATION) == Some("true"),
         is_protected: annotation(cluster, PROTECTION_ANNOTATION) == Some("true"),
     })
@@ -266,14 +299,27 @@ fn compute_of(resources: &Resources, config: &Config) -> Result<Compute, Invalid
     }
 }
 
-/// Enough for full caches, whose sizes are as in docs/settings.md: the kubelet evicts first the pods that use more than they request.
-///
-/// A default cache counts for at most 512 MiB, because a higher request would replace the pods, and might not fit their nodes.
+fn is_memory_default(resources: &Resources) -> bool {
+    !resources.requests.contains_key("memory") && !resources.limits.contains_key("memory")
+}
+
+/// Returns all the memory that a member plans with. The kubelet first evicts the pods that use more than they request.
 fn default_memory(config: &Config) -> String {
-    let memory = config.memory_mib.unwrap_or(2048);
+    let planned = config.memory_mib.unwrap_or(PLANNED_MEMORY_MIB);
+    format!("{}Mi", planned.max(memory_of_caches_mib(config)))
+}
+
+/// Returns the default request of releases 0.2 to 0.4, which covers only the caches.
+pub fn former_default_memory(config: &Config) -> String {
+    format!("{}Mi", memory_of_caches_mib(config))
+}
+
+/// The sizes of the caches are as in docs/settings.md, but a default cache counts for at most 512 MiB.
+fn memory_of_caches_mib(config: &Config) -> i64 {
+    let memory = config.memory_mib.unwrap_or(PLANNED_MEMORY_MIB);
     let state = config.state_cache_mib.unwrap_or((memory / 4).min(512));
     let log = config.log_cache_mib.unwrap_or((memory / 32).min(64));
-    format!("{}Mi", state + log + BESIDE_CACHES_MIB)
+    state + log + BESIDE_CACHES_MIB
 }
 
 fn expose_of(typed: &Expose, access: Option<&Access>) -> Result<Expose, Invalid> {
@@ -318,13 +364,6 @@ fn image_of(typed: Option<&str>, default: Option<&str>) -> Result<String, Invali
         .or(default.filter(|image| !image.is_empty()))
         .map(str::to_owned)
         .ok_or(Invalid::NoImage)
-}
-
-fn replicas_of(typed: i32) -> Result<u32, Invalid> {
-    u32::try_from(typed)
-        .ok()
-        .filter(|replicas| (1..=MAX_REPLICAS).contains(replicas))
-        .ok_or(Invalid::Replicas(typed))
 }
 
 fn at_least_one(field: &'static str, typed: Option<i32>) -> Result<u32, Invalid> {
@@ -433,7 +472,7 @@ mod tests {
             let text = |(name, value): (String, String)| format!("{name}={value}");
             requests.into_iter().map(text).collect::<Vec<_>>().join(" ")
         };
-        assert_eq!(asked(&[("cpu", "2")], &[]), "cpu=2 memory=768Mi");
+        assert_eq!(asked(&[("cpu", "2")], &[]), "cpu=2 memory=2048Mi");
         assert_eq!(asked(&[("cpu", "2")], &[("memory", "128Mi")]), "cpu=2");
         assert_eq!(asked(&[], &[("memory", "4Gi")]), "cpu=100m");
         // As an earlier CRD wrote it into the resource.
@@ -447,7 +486,7 @@ mod tests {
     }
 
     #[test]
-    fn the_memory_that_is_requested_follows_the_caches() {
+    fn the_memory_that_is_requested_covers_the_plan_and_the_caches() {
         let requested = |config: Config| {
             let mut typed = cluster("g");
             typed.spec.config = config;
@@ -461,7 +500,7 @@ mod tests {
             memory_mib: Some(512),
             ..Config::default()
         };
-        assert_eq!([large, small].map(requested), ["4352Mi", "336Mi"]);
+        assert_eq!([large, small].map(requested), ["4352Mi", "512Mi"]);
     }
 
     #[test]

@@ -1,7 +1,8 @@
 //! Checks `spec.readReplicas`, and fills in what a group takes from the rest of the spec.
 
-use super::{Invalid, compute_of, quantity};
-use crate::crd::{KotobaClusterSpec, ReadReplicas};
+use super::metadata::add_to_template;
+use super::{Invalid, compute_of, is_memory_default, quantity};
+use crate::crd::{KotobaClusterSpec, Metadata, ReadReplicas};
 use crate::names::ClusterName;
 use crate::overlay::Overlay;
 use crate::recipe::Compute;
@@ -19,10 +20,15 @@ pub struct ReadGroup {
     /// The name of its StatefulSet and its Service.
     pub object_name: String,
     pub replicas: u32,
+    /// An autoscaler may raise the number up to this one.
+    pub max_replicas: u32,
     pub region: Option<String>,
     pub storage_size: String,
+    /// The group names no size, so it has that of the members.
+    pub inherits_size: bool,
     pub storage_class: Option<String>,
     pub compute: Compute,
+    pub memory_is_default: bool,
     pub overlay: Overlay,
 }
 
@@ -33,12 +39,17 @@ impl ReadGroup {
     }
 }
 
-pub(super) fn groups_of(spec: &KotobaClusterSpec, cluster: &ClusterName) -> Result<Vec<ReadGroup>, Invalid> {
+pub(super) fn groups_of(
+    spec: &KotobaClusterSpec,
+    cluster: &ClusterName,
+    common: &Metadata,
+) -> Result<Vec<ReadGroup>, Invalid> {
     let check = |typed: &ReadReplicas| {
-        group_of(typed, spec, cluster).map_err(|problem| Invalid::ReadReplicas(format!("{}: {problem}", typed.name)))
+        group_of(typed, spec, cluster, common)
+            .map_err(|problem| Invalid::ReadReplicas(format!("{}: {problem}", typed.name)))
     };
     let groups = spec.read_replicas.iter().map(check).collect::<Result<Vec<_>, _>>()?;
-    let total: u32 = groups.iter().map(|group| group.replicas).sum();
+    let total: u32 = groups.iter().map(|group| group.max_replicas).sum();
     match total <= MAX_READ_REPLICAS {
         true => Ok(groups),
         false => Err(Invalid::ReadReplicas(format!(
@@ -47,7 +58,12 @@ pub(super) fn groups_of(spec: &KotobaClusterSpec, cluster: &ClusterName) -> Resu
     }
 }
 
-fn group_of(typed: &ReadReplicas, spec: &KotobaClusterSpec, cluster: &ClusterName) -> Result<ReadGroup, String> {
+fn group_of(
+    typed: &ReadReplicas,
+    spec: &KotobaClusterSpec,
+    cluster: &ClusterName,
+    common: &Metadata,
+) -> Result<ReadGroup, String> {
     let object_name = cluster.read_group(&typed.name);
     if object_name.len() > MAX_SET_NAME_LENGTH {
         return Err(format!(
@@ -55,6 +71,7 @@ fn group_of(typed: &ReadReplicas, spec: &KotobaClusterSpec, cluster: &ClusterNam
         ));
     }
     let storage = typed.storage.clone().unwrap_or_default();
+    let inherits_size = storage.size.is_none();
     let storage_size = storage.size.unwrap_or_else(|| spec.storage.size.clone());
     if quantity(&storage_size).is_none_or(|bytes| bytes < 1.0) {
         return Err(format!("storage.size {storage_size:?} is not a quantity such as 20Gi"));
@@ -68,16 +85,24 @@ fn group_of(typed: &ReadReplicas, spec: &KotobaClusterSpec, cluster: &ClusterNam
             .replace("spec.resources", "resources")
             .replace("spec.podTemplate", "podTemplate")
     };
+    let replicas = u32::try_from(typed.replicas).map_err(|_| "replicas must not be negative")?;
+    let max_replicas = typed.max_replicas.map_or(replicas, i32::unsigned_abs);
+    if max_replicas < replicas {
+        return Err("maxReplicas must not be below replicas".to_owned());
+    }
     Ok(ReadGroup {
         name: typed.name.clone(),
         object_name,
-        replicas: u32::try_from(typed.replicas).map_err(|_| "replicas must not be negative")?,
+        replicas,
+        max_replicas,
+        inherits_size,
+        memory_is_default: is_memory_default(resources),
         region: typed.region.clone(),
         storage_size,
         storage_class: storage
             .storage_class_name
             .or_else(|| spec.storage.storage_class_name.clone()),
         compute: compute_of(resources, &spec.config).map_err(|error| of_group(&error))?,
-        overlay: Overlay::check(pod_template).map_err(|error| of_group(&error))?,
+        overlay: Overlay::check(&add_to_template(pod_template, common)).map_err(|error| of_group(&error))?,
     })
 }

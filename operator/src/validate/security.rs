@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use kube::ResourceExt;
 
 use super::Invalid;
-use crate::crd::{Access, ClientTlsMode, ClientsTls, KotobaCluster, Role, TokenIssuer, User};
+use crate::crd::{Access, AdmittedNamespace, ClientTlsMode, ClientsTls, KotobaCluster, Role, TokenIssuer, User};
 use crate::names::{ADMIN, ClusterName, ROTATE_ANNOTATION};
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -84,6 +84,10 @@ impl Security {
 
     pub fn issuers(&self) -> &[TokenIssuer] {
         self.access.as_ref().map_or(&[], |access| &access.issuers)
+    }
+
+    pub fn admitted_namespaces(&self) -> &[AdmittedNamespace] {
+        self.access.as_ref().map_or(&[], |access| &access.namespaces)
     }
 
     pub fn accepts_service_accounts(&self) -> bool {

@@ -6,7 +6,8 @@ use kotoba_operator::names::ClusterName;
 
 const RULES: &str = include_str!("../../../charts/kotoba-operator/monitoring/operator-rules.yaml");
 /// A reason has a series only while it holds, so the code that gives the reasons is searched instead.
-const REASONS: [&str; 7] = [
+const REASONS: [&str; 8] = [
+    include_str!("../../src/status/volumes.rs"),
     include_str!("../../src/backups/archive.rs"),
     include_str!("../../src/status/placement.rs"),
     include_str!("../../src/status/read_replicas.rs"),

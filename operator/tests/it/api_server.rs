@@ -30,6 +30,8 @@ pub struct Store {
 pub struct ApiServer {
     store: Arc<Mutex<Store>>,
     calls: Arc<Mutex<BTreeSet<Call>>>,
+    /// The method and the path of every request.
+    pub requests: Arc<Mutex<Vec<String>>>,
     deleted: Arc<Mutex<Vec<String>>>,
     pub tripwire: Tripwire,
     pub kubernetes: Arc<Mutex<Kubernetes>>,
@@ -93,6 +95,10 @@ impl ApiServer {
 
     pub async fn answer(&self, request: Request<Body>) -> Response<Body> {
         let (head, body) = request.into_parts();
+        self.requests
+            .lock()
+            .unwrap()
+            .push(format!("{} {}", head.method, head.uri.path()));
         let body = body.collect().await.unwrap().to_bytes();
         let body: Value = if body.is_empty() {
             Value::Null
@@ -153,7 +159,7 @@ impl ApiServer {
         if path.key.2.is_empty() {
             return (
                 StatusCode::OK,
-                json!({ "metadata": { "resourceVersion": store.version.to_string() }, "items": store.list(&path.key.0, query) }),
+                json!({ "metadata": { "resourceVersion": store.version.to_string() }, "items": store.list(&path.key, query) }),
             );
         }
         match store.objects.get(&path.key) {
@@ -372,13 +378,14 @@ impl Store {
         self.objects.retain(|(kind, _, of), _| !(kind == plural && of == name));
     }
 
-    fn list(&self, plural: &str, query: &str) -> Vec<Value> {
+    fn list(&self, (plural, namespace, _): &Key, query: &str) -> Vec<Value> {
         let (labels, fields) = (selector(query, "labelSelector"), selector(query, "fieldSelector"));
         let matches = |object: &Value| {
             let field = |path: &str| path.split('.').fold(object, |value, part| &value[part]);
             let mut labels = labels.iter();
             let mut fields = fields.iter();
-            labels.all(|(label, value)| object["metadata"]["labels"][label] == *value)
+            (namespace.is_empty() || object["metadata"]["namespace"] == *namespace)
+                && labels.all(|(label, value)| object["metadata"]["labels"][label] == *value)
                 && fields.all(|(path, value)| field(path) == value)
         };
         self.all(plural).into_iter().filter(matches).collect()

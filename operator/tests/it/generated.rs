@@ -21,14 +21,14 @@ fn the_committed_crds_and_the_charts_copies_are_what_the_code_gives() {
     }
 }
 
-/// kubectl apply keeps a whole copy of an object in an annotation, which may have 256 KiB.
+/// kubectl apply keeps a whole copy of an object, as JSON, in an annotation, which may have 256 KiB.
 #[test]
 fn the_crds_are_small_enough_for_kubectl_apply() {
-    assert!(
-        Kind::value_variants()
-            .iter()
-            .all(|kind| yaml(*kind).unwrap().len() < 200 * 1024)
-    );
+    for kind in Kind::value_variants() {
+        let crd: serde_json::Value = serde_yaml_ng::from_str(&yaml(*kind).unwrap()).unwrap();
+        let size = crd.to_string().len();
+        assert!(size < 200 * 1024, "{size}");
+    }
 }
 
 #[test]

@@ -25,7 +25,7 @@ fn policies() -> Vec<(String, Value)> {
     let files = files.map(|entry| entry.unwrap().path());
     let named = files.map(|file| (file.file_stem().unwrap().to_str().unwrap().to_owned(), yaml(&file)));
     let policies: Vec<_> = named.collect();
-    assert_eq!(policies.len(), 4);
+    assert_eq!(policies.len(), 5);
     policies
 }
 
@@ -290,6 +290,7 @@ fn breaking_the_glass_takes_the_group_and_not_just_any_rights() {
 fn what_is_protected_is_deleted_only_without_the_annotation() {
     for (group, resource) in [
         ("kotoba.dev", "kotobaclusters"),
+        ("kotoba.dev", "kotobadatabases"),
         ("", "namespaces"),
         ("apiextensions.k8s.io", "customresourcedefinitions"),
     ] {
@@ -308,10 +309,40 @@ fn what_is_protected_is_deleted_only_without_the_annotation() {
         ] {
             assert_eq!(delete(open).refusals(), Vec::<String>::new());
         }
+        let mut edited = protected();
+        edited["spec"] = json!({});
         assert_eq!(
-            Request::update(group, resource, protected()).refusals(),
+            Request::update(group, resource, edited).refusals(),
             Vec::<String>::new()
         );
+    }
+}
+
+#[test]
+fn a_scale_to_fewer_than_three_members_gets_a_warning() {
+    let with_replicas = |replicas: Option<u32>| {
+        let spec = replicas.map_or(json!({}), |replicas| json!({ "replicas": replicas }));
+        json!({ "metadata": { "name": "g" }, "spec": spec })
+    };
+    for subresource in ["", "scale"] {
+        let warnings = |old, new| {
+            let request = Request {
+                subresource,
+                new: with_replicas(new),
+                ..Request::update("kotoba.dev", "kotobaclusters", with_replicas(old))
+            };
+            request.refusals()
+        };
+        for (old, new) in [(Some(3), Some(1)), (Some(2), Some(1)), (None, Some(2))] {
+            let warnings = warnings(old, new);
+            assert!(
+                warnings.concat().contains("g has fewer than three copies"),
+                "{old:?} to {new:?}"
+            );
+        }
+        for (old, new) in [(5, Some(3)), (3, Some(0)), (3, None), (1, Some(1)), (1, Some(2))] {
+            assert_eq!(warnings(Some(old), new), [""; 0], "{old} to {new:?}");
+        }
     }
 }
 

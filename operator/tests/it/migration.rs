@@ -12,7 +12,7 @@ use crate::world::{World, is};
 const NAME: &str = "g-migrate";
 
 fn spec() -> Value {
-    json!({ "replicas": 3, "bootstrap": { "neo4j": { "address": "neo4j://old:7687", "secret": "login" } } })
+    json!({ "replicas": 3, "bootstrap": { "neo4j": { "address": "neo4j://old:7687" } } })
 }
 
 /// Returns the uids of the job and of its claim, which are null for an object that is absent.
@@ -44,6 +44,42 @@ async fn the_cluster_opens_when_the_job_has_verified_the_copy() {
     world.run_until_ready().await;
     world.pass().await.unwrap();
     assert!(has_endpoints(&world));
+    assert_eq!(uids(&world), [Value::Null, Value::Null]);
+}
+
+#[tokio::test]
+async fn a_graph_that_needs_a_password_is_not_copied_into_an_open_cluster() {
+    let mut protected = spec();
+    protected["bootstrap"]["neo4j"]["secret"] = json!("login");
+    let mut world = World::new(protected);
+    world.database.state().secured();
+    let status = waits_for(&mut world, "MigrationRefused", "spec.access").await;
+    assert!(is(&status, Stalled) && uids(&world) == [Value::Null, Value::Null]);
+
+    world.edit_spec(|spec| spec["access"] = json!({ "anonymous": "Admin" }));
+    waits_for(&mut world, "Migrating", "kubectl logs").await;
+    // A copy that has begun goes on, as under the operator of an earlier release.
+    world.edit_spec(|spec| spec["access"] = Value::Null);
+    waits_for(&mut world, "Migrating", "kubectl logs").await;
+}
+
+#[tokio::test]
+async fn a_running_copy_is_not_stalled_however_long_it_takes() {
+    let world = while_copying().await;
+    world.pass().await.unwrap();
+    world.let_time_pass(3600);
+    world.pass().await.unwrap();
+    assert!(!is(&world.status(), Stalled), "{:#?}", world.status());
+}
+
+#[tokio::test]
+async fn a_migrated_cluster_is_adopted_when_its_manifest_is_applied_again() {
+    let mut world = while_copying().await;
+    world.run_job(NAME, Pod::Succeeds(0));
+    world
+        .run_until(|status| status.migration == Some(MigrationState::Done))
+        .await;
+    crate::recovery::assert_is_adopted(&mut world, spec()).await;
     assert_eq!(uids(&world), [Value::Null, Value::Null]);
 }
 

@@ -173,6 +173,8 @@ async fn a_drain_by_hand_says_that_a_lost_volume_does_not_come_back() {
 async fn a_stateful_set_that_ends_during_a_pass_is_not_made_anew_as_it_was() {
     let mut world = running(3).await;
     world.edit_spec(|spec| spec["storage"] = json!({ "size": "20Gi" }));
+    // A new process applies every object once.
+    world.restart_operator();
     world.api.store().ends_before_write = Some("statefulsets");
     world.pass().await.unwrap_err();
     assert_eq!(world.api.store().get("statefulsets", "g"), None);

@@ -60,18 +60,20 @@ async fn replicas_that_find_no_place_are_lowered_before_the_founding() {
 }
 
 #[tokio::test]
-async fn a_cluster_that_runs_with_the_first_default_of_memory_keeps_it() {
+async fn a_cluster_that_runs_with_an_earlier_default_of_memory_keeps_it() {
     let requested = |world: &World| {
         world.object("statefulsets", "g")["spec"]["template"]["spec"]["containers"][0]["resources"]["requests"]["memory"].clone()
     };
     let new = World::new(json!({}));
     new.pass().await.unwrap();
-    assert_eq!(requested(&new), "768Mi");
-    let mut old = World::new(json!({ "resources": { "requests": { "memory": "256Mi" } } }));
-    old.run_until_ready().await;
-    old.edit_spec(|spec| spec["resources"] = json!({}));
-    old.run_until_ready().await;
-    assert_eq!((requested(&old), old.api.deleted()), (json!("256Mi"), Vec::new()));
+    assert_eq!(requested(&new), "2048Mi");
+    for memory in ["256Mi", "768Mi"] {
+        let mut old = World::new(json!({ "resources": { "requests": { "memory": memory } } }));
+        old.run_until_ready().await;
+        old.edit_spec(|spec| spec["resources"] = json!({}));
+        old.run_until_ready().await;
+        assert_eq!((requested(&old), old.api.deleted()), (json!(memory), Vec::new()));
+    }
 }
 
 #[test]

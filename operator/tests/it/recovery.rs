@@ -124,3 +124,61 @@ async fn the_backup_is_restored_when_the_used_disks_are_deleted() {
     assert_ne!(waits_for(&mut world, "Restoring", "").await.cluster_id, old);
     assert!(!world.object("jobs", JOB).is_null());
 }
+
+async fn restored() -> World {
+    let mut world = World::new(spec());
+    waits_for(&mut world, "Restoring", "").await;
+    restore_is(&world, State::Done, 4);
+    world.run_until_ready().await;
+    world.pass().await.unwrap();
+    world
+}
+
+fn is_serving(world: &World) -> bool {
+    has_endpoints(world) && world.object("statefulsets", "g")["spec"]["replicas"] == 3
+}
+
+/// Loses the status, then the resource, and then the resource with its pods.
+pub async fn assert_is_adopted(world: &mut World, spec: Value) {
+    let serves_until_ready = async |world: &mut World| {
+        for _ in 0..8 {
+            world.pass().await.unwrap();
+            assert!(is_serving(world), "{:#?}", world.status());
+            world.tick().await;
+        }
+        assert!(is(&world.status(), Ready), "{:#?}", world.status());
+    };
+    world.run_until_ready().await;
+    world.pass().await.unwrap();
+    let forget = |cluster: &mut Value| cluster["status"] = Value::Null;
+    world.api.store().edit("kotobaclusters", "g", forget);
+    serves_until_ready(world).await;
+    world.orphan_cluster();
+    world.put_cluster(spec.clone());
+    serves_until_ready(world).await;
+    world.delete_cluster();
+    world.put_cluster(spec);
+    serves_until_ready(world).await;
+    assert_eq!(world.database.state().foundings, 1);
+}
+
+#[tokio::test]
+async fn a_restored_cluster_is_adopted_when_its_manifest_is_applied_again() {
+    assert_is_adopted(&mut restored().await, spec()).await;
+}
+
+#[tokio::test]
+async fn pods_that_serve_are_not_stopped_for_another_backup() {
+    let mut world = restored().await;
+    let mut other = spec();
+    other["bootstrap"]["recovery"]["backup"] = json!("another");
+    // An edit after the restore must not pass for the origin of the disks.
+    world.edit_spec(|spec| *spec = other.clone());
+    world.run_until_ready().await;
+    world.orphan_cluster();
+    world.put_cluster(other);
+    let status = waits_for(&mut world, "DisksNotEmpty", "remove spec.bootstrap").await;
+    assert!(is(&status, Stalled) && is_serving(&world));
+    world.edit_spec(|spec| spec["bootstrap"] = Value::Null);
+    world.run_until_ready().await;
+}

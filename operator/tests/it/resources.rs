@@ -7,6 +7,7 @@ use kotoba_operator::names::ClusterName;
 use kotoba_operator::resources::reconcile_resources;
 use kotoba_proto::v1::{ListedDatabase, ManagedUser, SetUserRequest};
 use kotoba_tls::Identity;
+use kube::runtime::watcher::Event;
 use serde_json::{Value, json};
 
 use crate::rights::Call;
@@ -34,6 +35,31 @@ impl World {
         };
         let object = json!({ "apiVersion": "kotoba.dev/v1alpha1", "kind": kind, "metadata": metadata, "spec": spec });
         self.put(plural, object);
+    }
+
+    /// Deletes a `KotobaDatabase`, and gives the operator its last state as a watch does.
+    fn delete_database(&self, name: &str) {
+        let last = serde_json::from_value(self.object(DATABASES, name)).unwrap();
+        self.api.store().delete(DATABASES, name);
+        self.context.watched.note_database(None, &Event::Delete(last));
+    }
+
+    fn apply_guest(&self, mut spec: Value) {
+        spec["cluster"] = json!("g");
+        spec["clusterNamespace"] = json!("graphs");
+        let metadata = json!({ "name": "app", "generation": 1, "creationTimestamp": "2026-01-01T00:00:00Z" });
+        let user =
+            json!({ "apiVersion": "kotoba.dev/v1alpha1", "kind": "KotobaUser", "metadata": metadata, "spec": spec });
+        let stored = self.api.store().put((USERS.into(), "shop".into(), "app".into()), user);
+        self.context
+            .watched
+            .note_user(None, &Event::Apply(serde_json::from_value(stored).unwrap()));
+    }
+
+    fn is_stalled(&self, plural: &str, name: &str) -> bool {
+        let stalled = self.object(plural, name)["status"]["conditions"][1].clone();
+        assert_eq!(stalled["type"], "Stalled");
+        stalled["status"] == "True"
     }
 
     async fn pass_over_resources(&self) {
@@ -85,7 +111,7 @@ pub async fn calls_of_resources() -> BTreeSet<Call> {
     world.apply(DATABASES, "shop", json!({ "deletionPolicy": "Delete" }));
     world.apply(USERS, "app", json!({ "passwordSecret": "app" }));
     world.pass_over_resources().await;
-    world.api.store().delete(DATABASES, "shop");
+    world.delete_database("shop");
     world.pass_over_resources().await;
     world.api.calls()
 }
@@ -122,7 +148,7 @@ async fn a_database_is_dropped_only_if_someone_has_deleted_the_resource_that_cre
     for (what, is_dropped, event) in events {
         world.apply(DATABASES, "shop", json!({ "deletionPolicy": "Delete" }));
         assert_eq!(world.readiness(DATABASES, "shop").await, "True Created", "{what}");
-        world.api.store().delete(DATABASES, "shop");
+        world.delete_database("shop");
         event(&world);
         world.pass_over_resources().await;
         // A database that was spared is not dropped later either.
@@ -154,7 +180,7 @@ async fn a_retained_or_adopted_database_stays_and_a_dropped_one_is_not_created_a
     assert_eq!(world.readiness(DATABASES, "shop").await, "True Created");
     ["old", "shop", "a-rival"]
         .iter()
-        .for_each(|name| world.api.store().delete(DATABASES, name));
+        .for_each(|name| world.delete_database(name));
     world.pass_over_resources().await;
     assert_eq!(world.databases(), ["old", "shop"]);
 
@@ -162,9 +188,13 @@ async fn a_retained_or_adopted_database_stays_and_a_dropped_one_is_not_created_a
     world.pass_over_resources().await;
     world.database.state().secured().resources.databases.clear();
     assert_eq!(world.readiness(DATABASES, "new").await, "False Dropped");
+    assert!(world.is_stalled(DATABASES, "new") && world.events().contains(&"Dropped".to_owned()));
+    let series = r#"kotoba_resource_stalled{namespace="graphs",name="new",kind="KotobaDatabase",reason="Dropped"} 1"#;
+    assert!(world.context.metrics.encode().unwrap().contains(series));
     assert!(world.databases().is_empty());
     world.add_database_by_hand("new");
     assert_eq!(world.readiness(DATABASES, "new").await, "True Adopted");
+    assert!(!world.is_stalled(DATABASES, "new") && !world.context.metrics.encode().unwrap().contains(series));
 }
 
 #[tokio::test]
@@ -308,4 +338,133 @@ async fn a_resource_says_what_it_needs_of_its_cluster() {
     assert_eq!(world.databases(), ["shop"]);
     world.delete_cluster();
     assert_eq!(world.readiness(DATABASES, "shop").await, "False WaitingForCluster");
+}
+
+#[tokio::test]
+async fn only_the_last_spec_of_a_resource_drops_its_database() {
+    type Edit = fn(&mut Value);
+    let cases: [(&str, Edit, bool); 4] = [
+        ("Delete", |shop| shop["spec"]["deletionPolicy"] = json!("Retain"), false),
+        ("Retain", |shop| shop["spec"]["deletionPolicy"] = json!("Delete"), true),
+        (
+            "Delete",
+            |shop| shop["metadata"]["finalizers"] = json!(["orphan"]),
+            false,
+        ),
+        (
+            "Delete",
+            |shop| shop["metadata"]["annotations"]["kotoba.dev/deletion-protection"] = json!("true"),
+            false,
+        ),
+    ];
+    let world = closed().await;
+    for (number, (policy, last_edit, is_dropped)) in cases.into_iter().enumerate() {
+        world.apply(DATABASES, "shop", json!({ "deletionPolicy": policy }));
+        assert_eq!(world.readiness(DATABASES, "shop").await, "True Created");
+        world.annotate("kotoba.dev/paused", "true");
+        world.api.store().edit(DATABASES, "shop", last_edit);
+        world.delete_database("shop");
+        world.pass_over_resources().await;
+        world.annotate("kotoba.dev/paused", "false");
+        world.pass_over_resources().await;
+        assert_eq!(world.databases().is_empty(), is_dropped, "case {number}");
+        world.database.state().secured().resources.databases.clear();
+    }
+}
+
+#[tokio::test]
+async fn a_deletion_that_the_watch_has_not_brought_yet_waits_and_one_that_it_has_missed_drops_nothing() {
+    let mut world = closed().await;
+    for is_missed in [false, true] {
+        world.apply(DATABASES, "shop", json!({ "deletionPolicy": "Delete" }));
+        world.pass_over_resources().await;
+        let last = || serde_json::from_value(world.object(DATABASES, "shop")).unwrap();
+        let (present, gone) = (Event::Apply(last()), Event::Delete(last()));
+        world.context.watched.note_database(None, &present);
+        world.api.store().delete(DATABASES, "shop");
+        world.pass_over_resources().await;
+        assert_eq!(world.databases(), ["shop"]);
+        if is_missed {
+            world.restart_operator();
+        } else {
+            world.context.watched.note_database(None, &gone);
+        }
+        world.pass_over_resources().await;
+        assert_eq!(world.databases().len(), usize::from(is_missed));
+    }
+}
+
+#[tokio::test]
+async fn a_generated_password_lives_as_long_as_the_volumes_unless_a_person_has_replaced_it() {
+    let world = closed().await;
+    let owners = |name| world.object("secrets", name)["metadata"]["ownerReferences"].clone();
+    world.apply(USERS, "app", json!({ "passwordSecret": "app" }));
+    world.pass_over_resources().await;
+    let password = password_of(&world, "app");
+    assert_eq!(owners("app"), owners("g-certificates"));
+    world.api.store().delete(USERS, "app");
+    world.pass_over_resources().await;
+    world.apply(USERS, "app", json!({ "passwordSecret": "app" }));
+    assert_eq!(world.readiness(USERS, "app").await, "True Created");
+    assert_eq!(password_of(&world, "app"), password);
+
+    // The value is "chosen by a person".
+    let replace = |secret: &mut Value| secret["data"]["password"] = json!("Y2hvc2VuIGJ5IGEgcGVyc29u");
+    world.api.store().edit("secrets", "app", replace);
+    world.pass_over_resources().await;
+    assert_eq!(password_of(&world, "app").unwrap(), "chosen by a person");
+    assert_eq!(owners("app"), json!([]));
+}
+
+#[tokio::test]
+async fn a_user_of_another_namespace_gets_only_what_the_cluster_admits() {
+    let mut world = closed().await;
+    world.apply(DATABASES, "shop", json!({}));
+    let user =
+        |database: &str| json!({ "passwordSecret": "login", "grants": [{ "database": database, "role": "Editor" }] });
+    world.apply_guest(user("shop"));
+    assert_eq!(world.readiness(USERS, "app").await, "False NotAdmitted");
+    assert!(world.managed_user("app").is_none() && world.secret("login").is_empty());
+
+    world.edit_spec(|spec| spec["access"]["namespaces"] = json!([{ "name": "shop", "databases": ["shop"] }]));
+    assert_eq!(world.readiness(USERS, "app").await, "True Created");
+    assert_eq!(world.object("secrets", "login")["metadata"]["namespace"], "shop");
+    assert_eq!(world.secret("login")["NEO4J_URI"], "neo4j+s://g.graphs.svc:7687");
+    // A new operator has seen no resource yet.
+    world.restart_operator();
+    world.pass_over_resources().await;
+    assert_eq!(
+        password_of(&world, "app").as_ref(),
+        Some(&world.secret("login")["password"])
+    );
+
+    let foreign_account = json!({ "serviceAccount": { "namespace": "bank", "name": "teller" } });
+    for spec in [user("neo4j"), foreign_account] {
+        world.apply_guest(spec);
+        assert_eq!(world.readiness(USERS, "app").await, "False NotAdmitted");
+        assert!(world.managed_user("app").is_none());
+    }
+}
+
+#[tokio::test]
+async fn a_resource_is_stalled_when_its_wait_cannot_end_by_itself() {
+    let mut world = closed().await;
+    world.edit_spec(|spec| spec["suspend"] = json!(true));
+    world.pass().await.unwrap();
+    world.apply(DATABASES, "shop", json!({}));
+    assert_eq!(world.readiness(DATABASES, "shop").await, "False WaitingForCluster");
+    assert!(world.is_stalled(DATABASES, "shop"));
+
+    world.edit_spec(|spec| spec["suspend"] = json!(false));
+    world.run_until_ready().await;
+    let grants = json!([{ "database": "mistyped", "role": "Reader" }]);
+    world.apply(USERS, "app", json!({ "passwordSecret": "app", "grants": grants }));
+    assert_eq!(world.readiness(USERS, "app").await, "False WaitingForDatabase");
+    assert!(!world.is_stalled(DATABASES, "shop") && !world.is_stalled(USERS, "app"));
+    world.let_time_pass(180);
+    world.api.store().edit(USERS, "app", |user| {
+        user["status"]["conditions"][0]["lastTransitionTime"] = json!("2026-01-01T00:00:00Z")
+    });
+    world.pass_over_resources().await;
+    assert!(world.is_stalled(USERS, "app"));
 }

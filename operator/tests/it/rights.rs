@@ -107,7 +107,8 @@ fn known(verb: &str) -> &'static str {
 }
 
 /// What the controller in run.rs watches; there are no watches in memory.
-const WATCHED: [&str; 14] = [
+const WATCHED: [&str; 15] = [
+    "nodes",
     "kotobaclusters.kotoba.dev",
     "kotobabackups.kotoba.dev",
     "kotobabackupschedules.kotoba.dev",
@@ -138,6 +139,9 @@ fn unseen() -> BTreeSet<Call> {
         Call::new("list", "events"),
         // An event that comes again is counted up in place.
         Call::new("patch", "events.events.k8s.io"),
+        // The tests of lost nodes and of the default class need these.
+        Call::new("get", "persistentvolumes"),
+        Call::new("get", "storageclasses.storage.k8s.io"),
         // Scale-in, rolls and growth of disks: seen in lives of their own.
         Call::new("delete", "statefulsets.apps"),
         Call::new("get", "pods"),
@@ -212,7 +216,8 @@ fn lists_of_secrets_roles_and_whole_collections_are_out_of_reach() {
         Call::new("deletecollection", "persistentvolumeclaims"),
         Call::new("delete", "kotobaclusters.kotoba.dev"),
         Call::new("create", "pods/exec"),
-        Call::new("list", "nodes"),
+        Call::new("patch", "nodes"),
+        Call::new("delete", "persistentvolumes"),
     ] {
         assert!(!call.is_granted(), "{call:?}");
     }

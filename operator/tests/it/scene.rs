@@ -75,10 +75,15 @@ pub fn cluster(replicas: u32) -> ValidatedCluster {
         default_image: Some("kotoba:1".into()),
         image_pull_policy: PullPolicy::IfNotPresent,
         replicas,
+        ignored_replicas: None,
         replication_factor: 0,
         auto_scale: None,
         partition_count: 0,
         storage_size: "10Gi".into(),
+        storage_limit: None,
+        forces_shrink: false,
+        refused_shrink: None,
+        common_metadata: Default::default(),
         storage_class: None,
         claim_template: Default::default(),
         compute: Compute::default(),
@@ -193,6 +198,7 @@ fn remembered(recorded: &mut KotobaClusterStatus, words: &Words<'_>) {
 fn stateful_set(words: &Words<'_>) -> StatefulSet {
     StatefulSet {
         claim_class: None,
+        claim_metadata: None,
         uid: "set-1".into(),
         image: Some(words.text("image", "kotoba:1")),
         replicas: words.number("replicas", 3),
@@ -227,6 +233,7 @@ fn slot(observed: &mut Observed, words: &Words<'_>) {
             .has("not-running")
             .then(|| "ImagePullBackOff: no such image".into()),
         is_out_of_memory: false,
+        must_leave_node: false,
         lacks_image: words.has("not-running"),
     };
     let claim = Claim {
@@ -240,6 +247,7 @@ fn slot(observed: &mut Observed, words: &Words<'_>) {
         file_system_waits_since: (words.pairs.get("waits-for"))
             .map(|seconds| now() - SignedDuration::from_secs(seconds.parse().unwrap())),
         lost_host: words.pairs.get("lost-host").map(|host| (*host).to_owned()),
+        is_stranded: words.has("stranded"),
         disk: noted(&process, words),
         began_empty: words.has("began-empty"),
         is_owned: words.has("owned"),
@@ -297,6 +305,7 @@ fn host(words: &Words<'_>) -> Option<Host> {
         name: "node-1".into(),
         zone: "a".into(),
         state,
+        removal_taints: Vec::new(),
     })
 }
 
@@ -393,6 +402,7 @@ fn member(database: &mut Database, words: &Words<'_>) {
         id,
         name: words.text("name", &format!("g-{slot}")),
         disk_id: words.text("disk", &format!("disk-{slot}")),
+        host: String::new(),
         state: match words.text("state", "Active").as_str() {
             "Joining" => MemberState::Joining,
             "Draining" => MemberState::Draining,

@@ -16,8 +16,8 @@ use tokio::time::{Instant, timeout_at};
 
 use crate::world::World;
 
-/// The controller of clusters watches nine kinds, and the others watch five more.
-const WATCHED_KINDS: usize = 14;
+/// The controller of clusters watches nine kinds, and the others watch six more.
+const WATCHED_KINDS: usize = 15;
 
 #[tokio::test(start_paused = true)]
 async fn all_watches_are_open_half_a_minute_after_an_outage_of_the_api_server() {

@@ -16,6 +16,7 @@ use kotoba_operator::reclaim::reclaim_disks;
 use kotoba_operator::reconcile::{Context, Ending, Error, reconcile};
 use kotoba_tls::files::{CA, CLIENTS, MEMBER};
 use kotoba_tls::{Files, Pair};
+use kube::runtime::controller::Action;
 use kube::runtime::events::Recorder;
 use serde_json::{Value, json};
 use tokio::sync::watch;
@@ -28,6 +29,8 @@ use crate::database::{Database, Disk};
 pub const MAX_PASSES: usize = 60;
 /// An image with this in its name cannot be pulled.
 pub const BAD_IMAGE: &str = "nowhere";
+/// A pod with a container of this name never becomes ready.
+pub const BAD_SIDECAR: &str = "never-ready";
 /// A claim of this storage class gets no volume.
 pub const MISSING_CLASS: &str = "missing";
 
@@ -38,6 +41,8 @@ pub struct World {
     /// Where the process of each pod really listens.
     ports: Arc<Mutex<BTreeMap<String, u16>>>,
     pub context: Arc<Context>,
+    /// New pods are not scheduled while their volume requires a node that is missing, and avoid tainted nodes.
+    pub has_local_volumes: bool,
     disks_made: u64,
     pods_made: u64,
 }
@@ -56,6 +61,7 @@ impl World {
             context: context(&api, &ports),
             api,
             ports,
+            has_local_volumes: false,
             disks_made: 0,
             pods_made: 0,
         };
@@ -65,10 +71,13 @@ impl World {
     }
 
     pub fn put_cluster(&mut self, spec: Value) {
+        // A resource is older than its pods, unless it is created over the pods of an earlier one.
+        let has_pods = !self.api.store().all("pods").is_empty();
+        let created = format!("2026-01-01T00:00:0{}Z", if has_pods { 2 } else { 0 });
         let object = json!({
             "apiVersion": "kotoba.dev/v1alpha1",
             "kind": "KotobaCluster",
-            "metadata": { "name": "g", "generation": 1, "creationTimestamp": "2026-01-01T00:00:00Z" },
+            "metadata": { "name": "g", "generation": 1, "creationTimestamp": created },
             "spec": spec,
         });
         self.api
@@ -78,7 +87,11 @@ impl World {
 
     fn put_nodes(&mut self) {
         for (node, region, zone) in [("node-0", "eu", "a"), ("node-1", "us", "b"), ("node-2", "ap", "c")] {
-            let labels = json!({ "topology.kubernetes.io/region": region, "topology.kubernetes.io/zone": zone });
+            let labels = json!({
+                "topology.kubernetes.io/region": region,
+                "topology.kubernetes.io/zone": zone,
+                "kubernetes.io/hostname": node,
+            });
             let object = json!({
                 "apiVersion": "v1",
                 "kind": "Node",
@@ -184,12 +197,10 @@ impl World {
     }
 
     /// One pass.
-    pub async fn pass(&self) -> Result<Duration, Error> {
+    pub async fn pass(&self) -> Result<Action, Error> {
         let object = self.api.store().get("kotobaclusters", "g").unwrap().clone();
         let cluster: KotobaCluster = serde_json::from_value(object).unwrap();
-        reconcile(Arc::new(cluster), self.context.clone())
-            .await
-            .map(|_| Duration::ZERO)
+        reconcile(Arc::new(cluster), self.context.clone()).await
     }
 
     /// Passes until the cluster is as `done` wants it; panics with its status if that never comes.
@@ -389,7 +400,8 @@ impl World {
         let claims = self.api.store().all("persistentvolumeclaims");
         for claim in claims.iter().filter(|claim| stopping(claim)).map(name) {
             let pod = claim.trim_start_matches("data-");
-            let is_used = self.api.store().get("pods", pod).is_some();
+            // Only a pod that has a node protects its claim.
+            let is_used = !self.object("pods", pod)["spec"]["nodeName"].is_null();
             if !is_used {
                 self.api.store().delete("persistentvolumeclaims", &claim);
             }
@@ -482,6 +494,12 @@ impl World {
         let lacks_volume = claim.is_some_and(|claim| {
             !claim["metadata"]["deletionTimestamp"].is_null() || claim["spec"]["storageClassName"] == MISSING_CLASS
         });
+        let existing = self.object("pods", pod);
+        let waits_for_node =
+            existing["spec"]["nodeName"].is_null() && existing["metadata"]["deletionTimestamp"].is_null();
+        if !existing.is_null() && waits_for_node && !lacks_volume && self.schedule(pod, slot).is_some() {
+            self.api.store().delete("pods", pod);
+        }
         if self.api.store().get("pods", pod).is_some() || lacks_volume {
             return;
         }
@@ -494,14 +512,14 @@ impl World {
             json!({ "running": { "startedAt": "2026-01-01T00:00:00Z" } })
         };
         self.pods_made += 1;
-        let object = json!({
+        let mut object = json!({
             "apiVersion": "v1",
             "kind": "Pod",
             "metadata": {
                 "name": pod,
                 "labels": set["spec"]["selector"]["matchLabels"],
                 "annotations": template["metadata"]["annotations"],
-                "creationTimestamp": "2020-01-01T00:00:00Z",
+                "creationTimestamp": "2026-01-01T00:00:01Z",
             },
             "spec": { "nodeName": format!("node-{}", slot % 3), "containers": [container] },
             "status": {
@@ -512,9 +530,53 @@ impl World {
                 }],
             },
         });
+        if template.to_string().contains(BAD_SIDECAR) {
+            object["hasBadSidecar"] = json!(true);
+        }
+        match self.schedule(pod, slot) {
+            Some(node) => object["spec"]["nodeName"] = json!(node),
+            None => {
+                let reason =
+                    json!({ "type": "PodScheduled", "status": "False", "message": "volume node affinity conflict" });
+                object["spec"]["nodeName"] = Value::Null;
+                object["status"] = json!({ "conditions": [reason] });
+            }
+        }
         self.api
             .store()
             .put(("pods".into(), "graphs".into(), pod.into()), object);
+    }
+
+    /// Returns the node of a new pod. A local volume is tied to the node of its first pod.
+    fn schedule(&self, pod: &str, slot: u32) -> Option<String> {
+        let is_free = |node: &String| {
+            let node = self.object("nodes", node);
+            !node.is_null() && node["spec"]["taints"].is_null()
+        };
+        let preferred = Vec::from_iter((slot..slot + 3).map(|number| format!("node-{}", number % 3)));
+        let free = preferred.iter().find(|node| is_free(node)).unwrap_or(&preferred[0]);
+        let claim = self.object("persistentvolumeclaims", &format!("data-{pod}"));
+        let name = claim["spec"]["volumeName"].as_str().unwrap_or_default();
+        let (key, value) = if self.has_local_volumes {
+            ("kubernetes.io/hostname", free.as_str())
+        } else {
+            ("topology.kubernetes.io/zone", "any")
+        };
+        if self.object("persistentvolumes", name).is_null() {
+            let term = json!({ "matchExpressions": [{ "key": key, "operator": "In", "values": [value] }] });
+            let spec = json!({ "nodeAffinity": { "required": { "nodeSelectorTerms": [term] } } });
+            let volume =
+                json!({ "apiVersion": "v1", "kind": "PersistentVolume", "metadata": { "name": name }, "spec": spec });
+            self.api
+                .store()
+                .put(("persistentvolumes".into(), String::new(), name.into()), volume);
+        }
+        if !self.has_local_volumes {
+            return Some(free.clone());
+        }
+        let volume = self.object("persistentvolumes", name);
+        let tied = volume.pointer("/spec/nodeAffinity/required/nodeSelectorTerms/0/matchExpressions/0/values/0")?;
+        tied.as_str().map(str::to_owned).filter(is_free)
     }
 
     /// The process opens the disk that the pod's claim gives it.
@@ -574,7 +636,11 @@ impl World {
     }
 
     fn report_readiness(&self, pod: &str) {
-        let ready = if self.database.state().passes_probe(pod) {
+        let object = self.object("pods", pod);
+        if object["spec"]["nodeName"].is_null() {
+            return;
+        }
+        let ready = if self.database.state().passes_probe(pod) && object["hasBadSidecar"].is_null() {
             "True"
         } else {
             "False"
@@ -662,6 +728,9 @@ fn context(api: &ApiServer, ports: &Arc<Mutex<BTreeMap<String, u16>>>) -> Arc<Co
         metrics: Arc::new(Metrics::default()),
         leadership: leading(),
         ending: Ending::default(),
+        apply_history: Default::default(),
+        used_nodes: Default::default(),
+        watched: Default::default(),
         cluster_image: Some("kotoba:1".into()),
         platform: platform(),
     })

@@ -45,6 +45,8 @@ pub struct Server {
     pub digest: String,
     /// Of the certificate that clients see.
     pub expires: Option<SystemTime>,
+    /// The certificate that clients see, in PEM.
+    pub certificate_for_clients: String,
 }
 
 #[derive(Debug)]
@@ -87,6 +89,7 @@ impl Server {
             client: Client::with_clock(Some(&files.ca), Some(&files.member), clock.clone())?,
             digest: files.digest(),
             expires: expires(&files.clients.certificate),
+            certificate_for_clients: files.clients.certificate.clone(),
             verifier,
             clock,
         })

@@ -65,7 +65,7 @@ pub const ISSUER_OF_OTHERS: Call = quiet("SetIssuerKeys for another issuer", Nee
 
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 85] = [
+pub const GRPC: [Call; 86] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -126,6 +126,7 @@ pub const GRPC: [Call; 85] = [
     call("/kotoba.v1.AdminService/RemoveMember", Need::Admin),
     call("/kotoba.v1.AdminService/FinishUpgrade", Need::Admin),
     call("/kotoba.v1.AdminService/SetLastResort", Need::Admin),
+    call("/kotoba.v1.AdminService/SetLocation", Need::Admin),
     call("/kotoba.v1.RaftService/Control", Need::Member),
     call("/kotoba.v1.RaftService/Replicate", Need::Member),
     call("/kotoba.v1.RaftService/InstallSnapshot", Need::Member),

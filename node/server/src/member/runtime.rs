@@ -110,6 +110,8 @@ pub struct MemberRuntime {
     pub applied: watch::Sender<Option<kotoba_gateway::Applied>>,
     /// The leaders exist before the coordinator, and count into the same metric.
     shared_commits: Counter,
+    /// Counts the pages of splits and restores that the leaders on this member have received.
+    received_pages: Counter,
     gateway: OnceLock<Arc<Gateway>>,
 }
 
@@ -204,8 +206,18 @@ impl MemberRuntime {
             zone_refusal: watch::Sender::new(None),
             applied: watch::Sender::new(None),
             shared_commits: Counter::default(),
+            received_pages: Counter::default(),
             gateway: OnceLock::new(),
         }
+    }
+
+    /// Returns a number that rises while data is copied, split, restored or indexed.
+    pub fn work_counter(&self) -> u64 {
+        let catalogue = self.catalogue.get();
+        // The builder of an index stores its progress as a new revision of the schema.
+        let databases = catalogue.databases.rows.values();
+        let revisions = catalogue.schema.revision + databases.map(|row| row.schema.revision).sum::<u64>();
+        self.groups.counts().snapshot_bytes_sent + self.received_pages.get() + revisions
     }
 
     fn spawn_tasks(self: &Arc<Self>, process: &Arc<Process>, observed: watch::Sender<Option<Arc<Observation>>>) {
@@ -216,7 +228,7 @@ impl MemberRuntime {
             meta: self.meta_client.clone(),
             catalogue: self.catalogue.clone(),
             partitions: self.partitions.clone(),
-            serve: self.serve_partition(leader_settings(config, &self.shared_commits)),
+            serve: self.serve_partition(leader_settings(config, self)),
             disk_bytes: self.space.reading().total_bytes,
             rebuilt: Mutex::default(),
             postponed: Mutex::default(),
@@ -432,12 +444,13 @@ impl MemberRuntime {
     }
 }
 
-fn leader_settings(config: &Config, shared_commits: &Counter) -> LeaderSettings {
+fn leader_settings(config: &Config, running: &MemberRuntime) -> LeaderSettings {
     LeaderSettings {
         history_retention: config.history_retention.max(MIN_RETENTION),
         digest_interval: config.integrity.digest_interval,
         large_reads: Arc::new(Semaphore::new(config.processors)),
-        shared_commits: shared_commits.clone(),
+        shared_commits: running.shared_commits.clone(),
+        received_pages: running.received_pages.clone(),
         ..LeaderSettings::default()
     }
 }

@@ -155,6 +155,7 @@ fn member_status(
         client_address: member.client_address.clone(),
         bolt_address: announced.and_then(|row| row.current.bolt.clone()).unwrap_or_default(),
         zone: member.zone.clone(),
+        host: catalogue.hosts.get(&member.id).cloned().unwrap_or_default(),
         disk_id: member.disk_id.clone(),
         state: member_state(member.state).into(),
         health: health_of(member.health).into(),

@@ -11,10 +11,11 @@ use kotoba_proto::v1::{
     Assignment, BootstrapRequest, BootstrapResponse, CancelDrainRequest, CancelDrainResponse, DrainRequest,
     DrainResponse, FinishUpgradeRequest, FinishUpgradeResponse, JoinClusterRequest, JoinClusterResponse, PlannedMove,
     RebalanceRequest, RebalanceResponse, RemoveMemberRequest, RemoveMemberResponse, ScaleRequest, ScaleResponse,
-    SetLastResortRequest, SetLastResortResponse, SetRegionsRequest, SetRegionsResponse, WhoAmIRequest, WhoAmIResponse,
+    SetLastResortRequest, SetLastResortResponse, SetLocationRequest, SetLocationResponse, SetRegionsRequest,
+    SetRegionsResponse, WhoAmIRequest, WhoAmIResponse,
 };
 use kotoba_state::ids::MemberId;
-use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL_OF_REGIONS, check_region_name};
+use kotoba_state::meta::{Answer, Command, FirstMember, LEVEL_OF_HOSTS, LEVEL_OF_REGIONS, check_region_name};
 use kotoba_state::placement::MAX_REPLICATION_FACTOR;
 use tonic::{Request, Response, Status};
 
@@ -22,7 +23,7 @@ use crate::member::fitness::Impairment;
 use crate::member::runtime::MemberRuntime;
 use crate::member::{FoundError, FoundingRequest, Process};
 use crate::services::client::not_running;
-use crate::services::joining::{self, Purpose};
+use crate::services::joining::{self, MAX_MEMBER_TEXT_BYTES, Purpose};
 use crate::services::leaving;
 
 const PLAN_TIMEOUT: Duration = Duration::from_secs(10);
@@ -108,6 +109,28 @@ impl AdminService for AdminEndpoint {
         }
         leaving::propose(&running, &Command::SetRegions { order }).await?;
         Ok(Response::new(SetRegionsResponse {}))
+    }
+
+    async fn set_location(
+        &self,
+        request: Request<SetLocationRequest>,
+    ) -> Result<Response<SetLocationResponse>, Status> {
+        let running = self.process.running().ok_or_else(|| not_running(&self.process))?;
+        let SetLocationRequest { member_id, zone, host } = request.into_inner();
+        if host.is_empty() || host.len().max(zone.len()) > MAX_MEMBER_TEXT_BYTES {
+            let message =
+                format!("a host must be named, and a host or a zone has at most {MAX_MEMBER_TEXT_BYTES} bytes");
+            return Err(status(Kind::Invalid, message));
+        }
+        if running.catalogue.get().level < LEVEL_OF_HOSTS {
+            return Err(status(
+                Kind::Refused,
+                "hosts can be named only after the upgrade is finished: see `kotoba upgrade status`",
+            ));
+        }
+        let member = MemberId(member_id);
+        leaving::propose(&running, &Command::SetLocation { member, zone, host }).await?;
+        Ok(Response::new(SetLocationResponse {}))
     }
 
     async fn join_as_read_replica(
@@ -224,6 +247,7 @@ pub fn who_am_i(process: &Process) -> WhoAmIResponse {
         isolated: impairment == Some(Impairment::Isolated),
         impairment: impairment.map(|impairment| impairment.to_string()).unwrap_or_default(),
         last_resort: process.fitness.is_last_resort(),
+        work_counter: process.running().map_or(0, |running| running.work_counter()),
     }
 }
 

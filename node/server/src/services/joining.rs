@@ -17,7 +17,7 @@ use crate::member::status::member_state;
 const JOIN_TIMEOUT: Duration = Duration::from_secs(10);
 const ASK_TIMEOUT: Duration = Duration::from_secs(1);
 /// Of each name and address of a member: every status repeats them.
-const MAX_MEMBER_TEXT_BYTES: usize = 512;
+pub(super) const MAX_MEMBER_TEXT_BYTES: usize = 512;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Purpose {

@@ -160,6 +160,7 @@ impl Catalogue {
                 Ok(Answer::Done)
             }
             Command::ChooseProjectionHost(host) => self.choose_projection_host(*host),
+            Command::SetLocation { member, zone, host } => self.set_location(*member, zone, host),
             Command::Database(command) => self.change_databases(command),
             Command::AllowWrites => {
                 self.read_only_since = None;

@@ -273,6 +273,8 @@ pub struct Catalogue {
     pub founding_level: u32,
     pub databases: Databases,
     pub projection_host: Option<ProjectionHost>,
+    /// The machines on which the members run. Only `SetLocation` names them.
+    pub hosts: placement::Hosts,
     /// This is derived from `growth` and `partitions`, and is not stored. Use [`Catalogue::layout`].
     pub grown_layout: Option<Layout>,
 }

@@ -257,6 +257,12 @@ pub enum Command {
     ChooseProjectionHost(ProjectionHost),
     /// Notes the format level of the first members, if it is at least 3. It precedes `Found`, so that no client comes between.
     NoteFoundingLevel(u32),
+    /// Like `SetZone`, and also names the machine on which the member runs. It is sent only from format level 4.
+    SetLocation {
+        member: MemberId,
+        zone: String,
+        host: String,
+    },
 }
 
 /// The leader of a group, as its own members tell.

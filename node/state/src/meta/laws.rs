@@ -330,6 +330,7 @@ fn gives_something(command: &Command) -> bool {
         | Command::InitializeScale(_)
         | Command::SetRegions { .. }
         | Command::SetZone { .. }
+        | Command::SetLocation { .. }
         | Command::JoinAsReadReplica { .. }
         | Command::NoteTime { .. }
         | Command::SetChanges { .. }

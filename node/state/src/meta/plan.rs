@@ -9,12 +9,13 @@ use super::catalogue::Catalogue;
 use super::command::Answer;
 use super::{departures, moves};
 use crate::ids::{MemberId, PartitionId};
-use crate::placement::{self, Candidate, Placement};
+use crate::placement::{self, Candidate, Hosts, Placement};
 
 /// Everything that the wanted placement depends on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PlacementInput {
     candidates: Vec<Candidate>,
+    hosts: Hosts,
     current: Placement,
     replication_factor: u32,
     /// These are in the order of their slots.
@@ -46,7 +47,8 @@ impl PlacementInput {
         let positions = (0..).map(PartitionId).zip(&self.partitions);
         let current = positions.filter_map(|(position, id)| Some((position, self.current.0.get(id)?.clone())));
         let count = self.partitions.len() as u32;
-        let placed = placement::place(&self.candidates, &Placement(current.collect()), factor, count);
+        let current = Placement(current.collect());
+        let placed = placement::place_on_hosts(&self.candidates, &self.hosts, &current, factor, count);
         WantedPlacement {
             placement: Placement(self.partitions.iter().copied().zip(placed.0.into_values()).collect()),
             candidates: self.candidates.iter().map(|candidate| candidate.id).collect(),
@@ -59,6 +61,7 @@ impl Catalogue {
     pub fn placement_input(&self) -> PlacementInput {
         PlacementInput {
             candidates: self.candidates(),
+            hosts: self.hosts.clone(),
             current: self.placement(),
             replication_factor: self.replication_factor(),
             partitions: self.settings.as_ref().map_or(Vec::new(), |_| self.layout().all()),

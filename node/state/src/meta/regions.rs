@@ -188,6 +188,12 @@ impl Catalogue {
         Ok(Answer::Done)
     }
 
+    pub(super) fn set_location(&mut self, id: MemberId, zone: &str, host: &str) -> Result<Answer, Refusal> {
+        self.set_zone(id, zone)?;
+        self.hosts.insert(id, host.to_owned());
+        Ok(Answer::Done)
+    }
+
     /// Returns whether a rebalance would spread the voters of some partition better over the regions.
     pub(super) fn has_regions_to_plan(&self) -> bool {
         if !self.has_regions() {

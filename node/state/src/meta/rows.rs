@@ -39,6 +39,7 @@ const ROLES: &[u8] = b"R";
 const ISSUERS: &[u8] = b"I";
 const DATABASE_COUNTERS: &[u8] = b"C";
 const DATABASES: u8 = b'E';
+const HOSTS: u8 = b'H';
 const MEMBERS: u8 = b'm';
 const PARTITIONS: u8 = b'p';
 const MOVES: u8 = b'v';
@@ -70,6 +71,7 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
             counters: single(view, DATABASE_COUNTERS)?.unwrap_or_default(),
         },
         projection_host: single(view, PROJECTION_HOST)?,
+        hosts: all(view, HOSTS)?,
         grown_layout: None,
         members: all(view, MEMBERS)?,
         partitions: all(view, PARTITIONS)?,
@@ -162,6 +164,7 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
         u64::from(id.0)
     })?;
     save_all(store, ADDRESSES, &before.addresses, &after.addresses, |id| id.0)?;
+    save_all(store, HOSTS, &before.hosts, &after.hosts, |id| id.0)?;
     save_all(store, MOVES, &before.moves, &after.moves, |id| *id)?;
     save_all(store, DIVERGED, &before.diverged, &after.diverged, |id| id.0)
 }

@@ -4,6 +4,8 @@
 //! cheapest path, which may take replicas from members and give them others (successive shortest paths, Dijkstra with
 //! potentials): so the result is the best there is, not only one that no single exchange improves. The graph is not stored: its
 //! edges follow from the current assignment.
+//!
+//! A unit passes through a host only if several members share that host. Without such hosts, the graph is that of format level 0.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
@@ -20,6 +22,8 @@ pub(super) struct Problem {
     pub window: Vec<Window>,
     /// Members of each zone.
     pub inside: Vec<Vec<usize>>,
+    /// The members of each host that has more than one. All members of a host are in one zone.
+    pub shared_hosts: Vec<Vec<usize>>,
     /// Of each partition, for each member: whether it holds a replica now.
     pub held: Vec<Vec<bool>>,
     /// Of each partition, for each member: its place clockwise.
@@ -31,6 +35,7 @@ pub(super) struct Problem {
 enum Node {
     Partition(usize),
     Zone { partition: usize, zone: usize },
+    Host { partition: usize, host: usize },
     Member(usize),
     Sink,
 }
@@ -43,6 +48,10 @@ pub(super) struct Assignment<'a> {
     partitions: Vec<BTreeSet<usize>>,
     /// By partition and zone.
     in_zone: Vec<Vec<usize>>,
+    /// By partition and shared host.
+    on_host: Vec<Vec<usize>>,
+    /// The shared host of each member.
+    host: Vec<Option<usize>>,
     potential: Vec<Cost>,
     search: Search,
 }
@@ -69,12 +78,21 @@ pub(super) fn solve(problem: &Problem) -> Vec<BTreeSet<usize>> {
 impl<'a> Assignment<'a> {
     fn new(problem: &'a Problem) -> Self {
         let (partitions, zones, members) = (problem.held.len(), problem.inside.len(), problem.zone.len());
-        let nodes = partitions * (1 + zones) + members + 1;
+        let hosts = problem.shared_hosts.len();
+        let nodes = partitions * (1 + zones + hosts) + members + 1;
+        let host_of = |member| {
+            problem
+                .shared_hosts
+                .iter()
+                .position(|sharing| sharing.contains(&member))
+        };
         Assignment {
             problem,
             members: vec![BTreeSet::new(); partitions],
             partitions: vec![BTreeSet::new(); members],
             in_zone: vec![vec![0; zones]; partitions],
+            on_host: vec![vec![0; hosts]; partitions],
+            host: (0..members).map(host_of).collect(),
             potential: vec![0; nodes],
             search: Search {
                 reached: vec![None; nodes],
@@ -124,6 +142,7 @@ impl<'a> Assignment<'a> {
         match node {
             Node::Partition(partition) => self.zones_to_enter(partition),
             Node::Zone { partition, zone } => self.members_to_take(partition, zone),
+            Node::Host { partition, host } => self.ways_of_host(partition, host),
             Node::Member(member) => self.ways_of_member(member),
             Node::Sink => Vec::new(),
         }
@@ -139,12 +158,32 @@ impl<'a> Assignment<'a> {
     fn members_to_take(&self, partition: usize, zone: usize) -> Vec<(Node, Cost)> {
         let free = self.problem.inside[zone]
             .iter()
+            .filter(|member| self.host[**member].is_some() || !self.members[partition].contains(member));
+        let way_to = |member: &usize| match self.host[*member] {
+            Some(host) => (
+                Node::Host { partition, host },
+                cost::of_host(self.on_host[partition][host]),
+            ),
+            None => (Node::Member(*member), self.cost_of_holding(partition, *member)),
+        };
+        let mut ways: Vec<_> = free.map(way_to).collect();
+        if let Some(others) = self.in_zone[partition][zone].checked_sub(1) {
+            ways.push((Node::Partition(partition), -cost::of_zone(others)));
+        }
+        ways
+    }
+
+    fn ways_of_host(&self, partition: usize, host: usize) -> Vec<(Node, Cost)> {
+        let sharing = &self.problem.shared_hosts[host];
+        let free = sharing
+            .iter()
             .filter(|member| !self.members[partition].contains(member));
         let mut ways: Vec<_> = free
             .map(|member| (Node::Member(*member), self.cost_of_holding(partition, *member)))
             .collect();
-        if let Some(others) = self.in_zone[partition][zone].checked_sub(1) {
-            ways.push((Node::Partition(partition), -cost::of_zone(others)));
+        if let Some(others) = self.on_host[partition][host].checked_sub(1) {
+            let zone = self.problem.zone[sharing[0]];
+            ways.push((Node::Zone { partition, zone }, -cost::of_host(others)));
         }
         ways
     }
@@ -152,13 +191,11 @@ impl<'a> Assignment<'a> {
     fn ways_of_member(&self, member: usize) -> Vec<(Node, Cost)> {
         let zone = self.problem.zone[member];
         let held = &self.partitions[member];
-        let give_back = |partition: &usize| {
+        let give_back = |&partition: &usize| {
+            let to_host = self.host[member].map(|host| Node::Host { partition, host });
             (
-                Node::Zone {
-                    partition: *partition,
-                    zone,
-                },
-                -self.cost_of_holding(*partition, member),
+                to_host.unwrap_or(Node::Zone { partition, zone }),
+                -self.cost_of_holding(partition, member),
             )
         };
         let keep = (Node::Sink, cost::of_load(held.len(), self.problem.window[member]));
@@ -175,16 +212,18 @@ impl<'a> Assignment<'a> {
         match (from, to) {
             (Node::Partition(_), Node::Zone { partition, zone }) => self.in_zone[partition][zone] += 1,
             (Node::Zone { partition, zone }, Node::Partition(_)) => self.in_zone[partition][zone] -= 1,
-            (Node::Zone { partition, .. }, Node::Member(member)) => {
+            (Node::Zone { .. }, Node::Host { partition, host }) => self.on_host[partition][host] += 1,
+            (Node::Host { partition, host }, Node::Zone { .. }) => self.on_host[partition][host] -= 1,
+            (Node::Zone { partition, .. } | Node::Host { partition, .. }, Node::Member(member)) => {
                 self.members[partition].insert(member);
                 self.partitions[member].insert(partition);
             }
-            (Node::Member(member), Node::Zone { partition, .. }) => {
+            (Node::Member(member), Node::Zone { partition, .. } | Node::Host { partition, .. }) => {
                 self.members[partition].remove(&member);
                 self.partitions[member].remove(&partition);
             }
             (Node::Member(_), Node::Sink) => {}
-            (Node::Partition(_) | Node::Zone { .. } | Node::Member(_) | Node::Sink, _) => {
+            (Node::Partition(_) | Node::Zone { .. } | Node::Host { .. } | Node::Member(_) | Node::Sink, _) => {
                 unreachable!("there is no such edge")
             }
         }
@@ -205,6 +244,7 @@ impl<'a> Assignment<'a> {
             Node::Zone { partition, zone } => partitions + partition * zones + zone,
             Node::Member(member) => partitions * (1 + zones) + member,
             Node::Sink => partitions * (1 + zones) + self.partitions.len(),
+            Node::Host { partition, host } => self.position(Node::Sink) + 1 + host * partitions + partition,
         }
     }
 
@@ -219,7 +259,14 @@ impl<'a> Assignment<'a> {
         }
         match position - partitions * (1 + zones) {
             member if member < self.partitions.len() => Node::Member(member),
-            _ => Node::Sink,
+            sink if sink == self.partitions.len() => Node::Sink,
+            _ => {
+                let offset = position - self.position(Node::Sink) - 1;
+                Node::Host {
+                    partition: offset % partitions,
+                    host: offset / partitions,
+                }
+            }
         }
     }
 }

@@ -22,7 +22,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub use difference::rebalance;
 pub use layout::Layout;
-pub use place::place;
+pub use place::{Hosts, place, place_on_hosts};
 pub use ring::{Ring, VIRTUAL_NODES};
 use serde::{Deserialize, Serialize};
 pub use slots::{SLOTS, USUAL_PARTITIONS, partition_of_slot, slots_of};

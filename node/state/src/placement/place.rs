@@ -23,12 +23,29 @@ pub fn place(
     replication_factor: usize,
     partition_count: u32,
 ) -> Placement {
+    place_on_hosts(candidates, &Hosts::new(), previous, replication_factor, partition_count)
+}
+
+/// The name of the machine on which each member runs, as far as it is known.
+pub type Hosts = BTreeMap<MemberId, String>;
+
+/// Does the same as [`place`], with one more rule after the first: a partition has no more replicas on a host than it must.
+///
+/// Hosts are known only from format level 4, where the proposer of a plan computes its placement.
+pub fn place_on_hosts(
+    candidates: &[Candidate],
+    hosts: &Hosts,
+    previous: &Placement,
+    replication_factor: usize,
+    partition_count: u32,
+) -> Placement {
     let members: BTreeMap<MemberId, &str> = candidates
         .iter()
         .map(|candidate| (candidate.id, candidate.zone.as_str()))
         .collect();
     let partitions: Vec<PartitionId> = (0..partition_count).map(PartitionId).collect();
-    let problem = problem(&members, &partitions, previous, replication_factor.min(members.len()));
+    let replicas_each = replication_factor.min(members.len());
+    let problem = problem(&members, hosts, &partitions, previous, replicas_each);
     let ids: Vec<MemberId> = members.into_keys().collect();
     let of_positions = |chosen: BTreeSet<usize>| chosen.into_iter().map(|at| ids[at]).collect();
     let chosen = assignment::solve(&problem).into_iter().map(of_positions);
@@ -37,6 +54,7 @@ pub fn place(
 
 fn problem(
     members: &BTreeMap<MemberId, &str>,
+    hosts: &Hosts,
     partitions: &[PartitionId],
     previous: &Placement,
     replicas_each: usize,
@@ -59,7 +77,18 @@ fn problem(
             .collect(),
         rank: ranks(members, partitions),
         inside: inside.into_values().collect(),
+        shared_hosts: shared_hosts(members, hosts),
     }
+}
+
+fn shared_hosts(members: &BTreeMap<MemberId, &str>, hosts: &Hosts) -> Vec<Vec<usize>> {
+    let mut sharing: BTreeMap<(&str, &str), Vec<usize>> = BTreeMap::new();
+    for (at, (member, zone)) in members.iter().enumerate() {
+        if let Some(host) = hosts.get(member) {
+            sharing.entry((zone, host)).or_default().push(at);
+        }
+    }
+    sharing.into_values().filter(|members| members.len() > 1).collect()
 }
 
 fn held(members: &BTreeMap<MemberId, &str>, previous: &Placement, partition: PartitionId) -> Vec<bool> {

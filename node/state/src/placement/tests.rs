@@ -50,6 +50,30 @@ proptest! {
     }
 
     #[test]
+    fn replicas_lie_on_as_many_hosts_as_their_zones_allow(
+        places in prop::collection::vec((0usize..3, 0usize..3), 1..10),
+        factor in 1usize..6,
+        count in 1u32..24,
+    ) {
+        let candidates = members(&Vec::from_iter(places.iter().map(|(zone, _)| *zone)));
+        let names = places.iter().map(|(zone, host)| format!("{zone}-{host}"));
+        let hosts: Hosts = candidates.iter().map(|candidate| candidate.id).zip(names).collect();
+        let by_zones = place(&candidates, &Placement::default(), factor, count);
+        let placement = place_on_hosts(&candidates, &hosts, &by_zones, factor, count);
+        for (replicas, before) in placement.0.values().zip(by_zones.0.values()) {
+            prop_assert_eq!(replicas.len(), before.len());
+            prop_assert_eq!(zones_of(&candidates, replicas).len(), zones_of(&candidates, before).len());
+            let copies_beside = |member: &Candidate| replicas.iter().filter(|id| hosts[*id] == hosts[&member.id]).count();
+            let (holders, others): (Vec<_>, Vec<_>) = candidates.iter().partition(|member| replicas.contains(&member.id));
+            for holder in holders {
+                let mut in_zone = others.iter().filter(|other| other.zone == holder.zone);
+                prop_assert!(in_zone.all(|other| copies_beside(other) + 1 >= copies_beside(holder)));
+            }
+        }
+        prop_assert_eq!(&place_on_hosts(&candidates, &hosts, &placement, factor, count), &placement);
+    }
+
+    #[test]
     fn replicas_lie_in_as_many_zones_as_possible(candidates in clusters(), factor in 1usize..6, count in 1u32..40) {
         let placement = place(&candidates, &Placement::default(), factor, count);
         let all: BTreeSet<_> = candidates.iter().map(|candidate| candidate.id).collect();

@@ -66,6 +66,7 @@ impl PartitionLeader {
         }
         sleep(self.group.write_delay()).await;
         self.propose(&Command::Ingest(pairs.into())).await?;
+        self.settings.received_pages.inc();
         Ok(Reply::Ingested)
     }
 

@@ -80,6 +80,8 @@ pub struct LeaderSettings {
     pub large_reads: Arc<Semaphore>,
     /// Counts the commits that share a log entry, in the same partitions.
     pub shared_commits: Counter,
+    /// Counts the pages of splits and restores that these partitions have received.
+    pub received_pages: Counter,
 }
 
 impl Default for LeaderSettings {
@@ -92,6 +94,7 @@ impl Default for LeaderSettings {
             digest_interval: Duration::from_secs(60),
             large_reads: Arc::new(Semaphore::new(2)),
             shared_commits: Counter::default(),
+            received_pages: Counter::default(),
         }
     }
 }

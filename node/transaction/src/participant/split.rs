@@ -342,7 +342,9 @@ impl PartitionLeader {
         self.leading_term()?;
         self.admission.admit(self.partition)?;
         sleep(self.group.write_delay()).await;
-        match self.propose(&Command::Receive(page)).await? {
+        let answer = self.propose(&Command::Receive(page)).await?;
+        self.settings.received_pages.inc();
+        match answer {
             Answer::Received(received) => Ok(Reply::Received(received)),
             other => Err(wrong_answer(&other)),
         }

@@ -69,10 +69,10 @@ pub(super) fn on_predicate(predicate: Predicate) -> OnPredicate {
         ),
         Predicate::MovesOpen => ("partitions are being moved", WAIT),
         Predicate::LostVolume => (
-            "a member's disk is gone, and an empty one is in its place",
+            "a member's disk is gone",
             "if the old disk can be recovered, delete the pod and give the slot that disk; if not, annotate the \
-             cluster with kotoba.dev/replace-member set to the id of the lost member, and the empty disk joins as \
-             a new member",
+             cluster with kotoba.dev/replace-member set to the id of the lost member, and a new member takes its \
+             place",
         ),
         Predicate::Draining => ("partitions are being moved off a member that is leaving", WAIT),
         Predicate::DrainedByHand => (
@@ -90,7 +90,7 @@ pub(super) fn on_predicate(predicate: Predicate) -> OnPredicate {
              move to another node",
         ),
         Predicate::Paused => ("it is paused", "remove the annotation kotoba.dev/paused"),
-        Predicate::Suspended => ("it is suspended", "set spec.suspend to false"),
+        Predicate::Suspended => ("it is suspended", "set spec.suspend to false and spec.replicas above 0"),
         Predicate::RemovedDisk => (
             "a slot has the disk of a removed member",
             "annotate the PersistentVolumeClaim with kotoba.dev/deletion-allowed=true, delete it, and then delete \
@@ -103,6 +103,14 @@ pub(super) fn on_predicate(predicate: Predicate) -> OnPredicate {
         Predicate::MoveRefused => (
             "the data of a member does not fit a new volume",
             "raise spec.storage.size",
+        ),
+        Predicate::ShrinkRefused => (
+            "the smaller volumes that the spec asks for would be more than half full",
+            "raise spec.storage.size, or set spec.storage.forceShrink to true",
+        ),
+        Predicate::MigrationRefused => (
+            "the Neo4j needs a password, and its copy would be open to every client",
+            "set spec.access to {} to require a login, or set spec.access.anonymous to Admin to open the graph",
         ),
         Predicate::RegionsRefused => (
             "the spec names regions, and the database cannot have them before its upgrade is finished",
@@ -190,6 +198,7 @@ pub(super) fn on_condition(type_: ConditionType) -> OnCondition {
         ConditionType::Writable => ("taking writes", ConditionStatus::True, ""),
         ConditionType::SurvivesZoneLoss => ("able to lose a zone", ConditionStatus::True, ""),
         ConditionType::TokensAccepted => ("accepting tokens as logins", ConditionStatus::True, ""),
+        ConditionType::ReplicasFollowed => ("sized as its autoscaler asks", ConditionStatus::True, ""),
         ConditionType::Archiving => ("archiving its changes", ConditionStatus::True, ""),
     };
     OnCondition { question, good, to_do }

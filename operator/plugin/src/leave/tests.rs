@@ -101,6 +101,13 @@ impl AdminService for Member {
         Err(Status::unimplemented("not asked here"))
     }
 
+    async fn set_location(
+        &self,
+        _: tonic::Request<kotoba_proto::v1::SetLocationRequest>,
+    ) -> Result<Response<kotoba_proto::v1::SetLocationResponse>, Status> {
+        Err(Status::unimplemented("the plugin does not call this"))
+    }
+
     async fn set_last_resort(
         &self,
         _: tonic::Request<kotoba_proto::v1::SetLastResortRequest>,

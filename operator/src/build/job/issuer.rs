@@ -5,7 +5,7 @@ use kotoba_tls::files::{CA, CLIENTS};
 use serde_json::json;
 
 use super::{Jobs, REPORT, Task, add_volume, certificate_variables, typed};
-use crate::crd::{JobOptions, TokenIssuer};
+use crate::crd::TokenIssuer;
 use crate::names::{ISSUER_TASK, TLS_DIRECTORY, TLS_VOLUME};
 
 const ISSUER_CA_DIRECTORY: &str = "/etc/kotoba/issuer";
@@ -17,10 +17,9 @@ impl Jobs<'_> {
         arguments.push(self.own_address());
         let trusted = issuer.ca_config_map.as_ref();
         arguments.extend(trusted.map(|_| format!("--issuer-ca={ISSUER_CA_DIRECTORY}/{CA}")));
-        let options = JobOptions {
-            resources: Some(typed(json!({ "requests": { "cpu": "10m", "memory": "32Mi" } }))),
-            ..JobOptions::default()
-        };
+        let mut options = issuer.job.clone().unwrap_or_default();
+        let usual = || typed(json!({ "requests": { "cpu": "10m", "memory": "32Mi" } }));
+        options.resources.get_or_insert_with(usual);
         let task = Task {
             name: ISSUER_TASK,
             owner: self.cluster.owner.clone(),
@@ -45,7 +44,10 @@ impl Jobs<'_> {
             .args
             .get_or_insert_default()
             .retain(|argument| argument != REPORT);
-        container.env = Some(certificate_variables(CLIENTS).into());
+        container
+            .env
+            .get_or_insert_default()
+            .extend(certificate_variables(CLIENTS));
         self.endless(name, &task, pod)
     }
 }

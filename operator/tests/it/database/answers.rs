@@ -44,6 +44,7 @@ impl State {
             disk_id: member.disk_id.clone(),
             name: member.name.clone(),
             zone: member.zone.clone(),
+            host: self.hosts.get(&id).cloned().unwrap_or_default(),
             state: state.into(),
             health: health.into(),
             replicas: member.replicas,
@@ -130,6 +131,7 @@ impl State {
             security: self.security.as_ref().map(super::Security::status),
             upgrade: self.security.as_ref().map(|security| v1::UpgradeStatus {
                 can_go_back: security.can_go_back,
+                level: if security.can_go_back { 3 } else { 4 },
                 ..v1::UpgradeStatus::default()
             }),
             ..v1::GetStatusResponse::default()

@@ -43,6 +43,9 @@ pub struct Listed {
 pub struct State {
     /// By the name of the pod whose process runs on it.
     pub disks: BTreeMap<String, Disk>,
+    /// The Kubernetes nodes that the operator has named, by member.
+    pub hosts: BTreeMap<u64, String>,
+    pub work_counter: u64,
     pub cluster_id: String,
     pub replication_factor: usize,
     pub is_factor_automatic: bool,

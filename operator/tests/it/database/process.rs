@@ -39,6 +39,19 @@ impl AdminService for Process {
         Err(Status::unimplemented("the operator has no business here"))
     }
 
+    async fn set_location(
+        &self,
+        request: Request<v1::SetLocationRequest>,
+    ) -> Result<Response<v1::SetLocationResponse>, Status> {
+        let request = request.into_inner();
+        let mut state = self.serving()?;
+        state.hosts.insert(request.member_id, request.host);
+        if let Some(member) = state.members.get_mut(&request.member_id) {
+            member.zone = request.zone;
+        }
+        Ok(Response::new(v1::SetLocationResponse {}))
+    }
+
     async fn set_last_resort(
         &self,
         request: Request<v1::SetLastResortRequest>,
@@ -73,6 +86,7 @@ impl AdminService for Process {
             refused: state.copies.get(&self.pod).cloned().unwrap_or_default(),
             impairment: isolated.map_or("", |_| "it cannot reach a majority").to_owned(),
             isolated: isolated.is_some(),
+            work_counter: state.work_counter,
             last_resort: isolated == Some(&true),
             certificates: state
                 .files_of(&self.pod)

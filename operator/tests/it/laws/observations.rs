@@ -156,6 +156,7 @@ fn member(slot: u32) -> impl Strategy<Value = Member> {
         state,
         health,
         zone: "a".into(),
+        host: String::new(),
         replicas: 1,
         leaders: 1,
         drained: state == MemberState::Draining && empty,
@@ -228,6 +229,7 @@ pub fn observed() -> impl Strategy<Value = Observed> {
             restore_job: None,
             migration: Default::default(),
             is_namespace_protected: None,
+            default_classes: Default::default(),
             refused_pods: BTreeMap::new(),
             resizes_pods,
             recorded: KotobaClusterStatus {

@@ -12,6 +12,12 @@ async fn running(spec: Value) -> World {
     world
 }
 
+fn assert_only_lowered_copies(world: &World) {
+    let warnings = warnings(world);
+    let are_expected = warnings.iter().all(|warning| warning.contains("CopiesLowered"));
+    assert!(are_expected && !warnings.is_empty(), "{warnings:?}");
+}
+
 /// Returns the factor, and whether it is automatic.
 fn factor(world: &World) -> (usize, bool) {
     let state = world.database.state();
@@ -33,7 +39,7 @@ async fn a_single_copy_is_reported_with_advice_and_follows_the_members_to_three_
     world.scale(1);
     assert!(is(&world.run_until_ready().await, QuorumAtRisk));
     assert_eq!((factor(&world), world.database.state().scalings), ((1, true), 0));
-    assert_eq!(warnings(&world), [""; 0]);
+    assert_only_lowered_copies(&world);
 }
 
 #[tokio::test]
@@ -44,7 +50,7 @@ async fn a_named_factor_is_raised_and_lowered_in_the_same_edit_as_the_members() 
         world.run_until_ready().await;
         assert_eq!(factor(&world), (number, false));
     }
-    assert_eq!(warnings(&world), [""; 0]);
+    assert_only_lowered_copies(&world);
     world.edit_spec(|spec| spec["replicationFactor"] = Value::Null);
     world.run_until_ready().await;
     assert_eq!((factor(&world), world.database.state().scalings), ((1, true), 3));

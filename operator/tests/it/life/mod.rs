@@ -1,18 +1,22 @@
 //! The ordinary events of a cluster's life. None of them may leave the cluster stuck without advice, or lock its clients out.
 
+mod autoscalers;
 mod backups;
 mod copies;
 mod founding;
+mod gitops;
 mod isolation;
 mod issuers;
 mod jobs;
 mod logins;
 mod maintenance;
 mod moves;
+mod nodes;
 mod partitions;
 mod read_replicas;
 mod regions;
 mod resource;
+mod sizes;
 
 use kotoba_operator::crd::{ConditionType, KotobaClusterStatus};
 use serde_json::Value;

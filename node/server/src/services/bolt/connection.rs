@@ -518,7 +518,9 @@ impl Peer {
                 .keep_alive_during(Box::pin(gateway.open_database(&name)))
                 .await?;
         }
+        let tls = self.process.certificates.loaded().filter(|_| self.handle.has_tls());
         let own = route::Own {
+            certificate: tls.as_ref().map(|tls| tls.certificate_for_clients.as_str()),
             config: &self.process.config,
             port: self.port,
             id: running.as_ref().map(|running| running.me),

@@ -27,6 +27,8 @@ pub struct Own<'a> {
     /// The member stops or cannot work, so what it knows of the leaders is out of date.
     pub steps_aside: bool,
     pub is_isolated: bool,
+    /// The certificate that the driver has seen, if it has connected with TLS.
+    pub certificate: Option<&'a str>,
 }
 
 /// What the routing context says of the driver that asks.
@@ -87,7 +89,12 @@ fn servers(driver: &Driver, own: &Own, catalogue: &Catalogue) -> Servers {
         Some(Vec::from_iter(addresses)).filter(|addresses| !addresses.is_empty())
     };
     let dialled_member = member_at(&dialled, own.config, catalogue);
-    let behind_name = member_behind(&dialled, catalogue);
+    // A driver would refuse a member whose name the certificate lacks. Regions and read replicas cannot do without those names.
+    let is_reachable = |member: &&Member| {
+        let is_certified = |certificate| kotoba_tls::covers(certificate, host_of(client_address));
+        catalogue.has_regions() || member.is_read_replica || own.certificate.is_none_or(is_certified)
+    };
+    let behind_name = member_behind(&dialled, catalogue).filter(is_reachable);
     let is_inside = dialled_member.is_some() || behind_name.is_some();
     let Some(voting) = list(&|member| !member.is_read_replica).filter(|_| is_inside) else {
         return Servers {
@@ -214,6 +221,10 @@ mod tests {
 
     /// Asks the first member, which serves Bolt on `port`.
     fn ask(driver: &Driver, port: u16, catalogue: &Catalogue) -> Servers {
+        ask_over_tls(driver, port, catalogue, None)
+    }
+
+    fn ask_over_tls(driver: &Driver, port: u16, catalogue: &Catalogue, certificate: Option<&str>) -> Servers {
         let config = &Config {
             client_advertise: catalogue.members[&MemberId(1)].client_address.clone(),
             bolt_listen: BoltListen::At(([0, 0, 0, 0], port).into()),
@@ -229,6 +240,7 @@ mod tests {
                 meta_leader,
                 steps_aside: false,
                 is_isolated: false,
+                certificate,
             },
             catalogue,
         )
@@ -245,6 +257,27 @@ mod tests {
             (&servers.routers, &servers.routers)
         );
         servers.routers.join(" ")
+    }
+
+    #[test]
+    fn a_driver_keeps_to_an_inside_name_if_the_certificate_lacks_the_members() {
+        let mut catalogue = catalogue(&["a.pods.test:7700", "b.pods.test:7700"]);
+        catalogue.addresses.entry(MemberId(1)).or_default().current = ServiceAddresses {
+            bolt: Some("a.pods.test:7687".to_owned()),
+            http: None,
+            inside_names: vec!["graph".to_owned()],
+        };
+        let driver = Driver {
+            dialled: Some("graph:7687"),
+            ..Driver::default()
+        };
+        let authority = kotoba_tls::Authority::generate(None).unwrap();
+        let routers = |host: &str| {
+            let issued = authority.issue_for_hosts(&[host.to_owned()], std::time::SystemTime::now());
+            hosts(&ask_over_tls(&driver, 7687, &catalogue, Some(&issued.unwrap().certificate)).routers)
+        };
+        assert_eq!(routers("graph"), "graph");
+        assert_eq!(routers("*.pods.test"), "a.pods.test b.pods.test");
     }
 
     /// The meta leader is eu1. The member that is asked is us1. The last two members are read replicas.

@@ -241,6 +241,7 @@ fn replace_meta_voters(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaA
 }
 
 /// Moves one vote from a zone with too many voters to a zone with too few, while all voters are alive and in sync.
+/// Within a zone, the votes are spread over the hosts in the same way.
 ///
 /// A vote leaves its zone when its member fails and the zone has no other. Without this rule it would never return.
 fn spread_meta_voters(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAction> {
@@ -256,13 +257,12 @@ fn spread_meta_voters(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAc
         .into_iter()
         .filter(|member| member.is_well() && is_ready(member))
         .collect();
-    let candidate_zones: Vec<&str> = candidates.iter().map(|member| member.zone.as_str()).collect();
-    let (from, to) = zones_to_even_out(&voter_zones(catalogue, meta), &candidate_zones)?;
-    // The crowded zone has at least two voters, so the leader never has to give up its own vote.
-    let goes = voters
-        .iter()
-        .find(|voter| voter.zone == from && voter.meta_replica != meta.replica)?;
-    let comes = candidates.iter().find(|member| member.zone == to)?;
+    let by_host = |zone: &str| {
+        let host = |member: &Member| catalogue.hosts.get(&member.id).filter(|_| member.zone == zone).cloned();
+        vote_to_move(&voters, &candidates, meta, host)
+    };
+    let (goes, comes) = vote_to_move(&voters, &candidates, meta, |member| Some(member.zone.clone()))
+        .or_else(|| voters.iter().find_map(|voter| by_host(&voter.zone)))?;
     let mut voters = meta.voters.clone();
     voters.remove(&goes.meta_replica);
     voters.insert(comes.meta_replica);
@@ -270,6 +270,29 @@ fn spread_meta_voters(catalogue: &Catalogue, meta: &LeaderView) -> Option<MetaAc
         voters,
         expected_membership_log_id: meta.membership_log_id.clone(),
     })
+}
+
+/// Returns the voter and the candidate whose exchange spreads the votes more evenly. Members without a domain are left alone.
+fn vote_to_move<'a>(
+    voters: &[&'a Member],
+    candidates: &[&'a Member],
+    meta: &LeaderView,
+    domain_of: impl Fn(&Member) -> Option<String>,
+) -> Option<(&'a Member, &'a Member)> {
+    let domains = |members: &[&Member]| Vec::from_iter(members.iter().filter_map(|member| domain_of(member)));
+    let of_voters = domains(voters);
+    let of_candidates = domains(candidates);
+    let (from, to) = zones_to_even_out(
+        &Vec::from_iter(of_voters.iter().map(String::as_str)),
+        &Vec::from_iter(of_candidates.iter().map(String::as_str)),
+    )?;
+    let is_in = |member: &Member, domain: &str| domain_of(member).as_deref() == Some(domain);
+    // The crowded domain has at least two voters, so the leader never has to give up its own vote.
+    let goes = voters
+        .iter()
+        .find(|voter| is_in(voter, from) && voter.meta_replica != meta.replica)?;
+    let comes = candidates.iter().find(|member| is_in(member, to))?;
+    Some((goes, comes))
 }
 
 /// Returns the zone that should give up a vote in the meta group, and the zone that should get it.

@@ -40,6 +40,32 @@ fn a_member_that_joins_learns_the_catalogue_before_it_is_active() {
 }
 
 #[test]
+fn a_vote_and_the_copies_leave_a_host_that_two_members_share() {
+    let mut group = Group::founded(3);
+    let fourth = group.add_member(4);
+    for (member, host) in [(1, "a"), (2, "b"), (3, "a"), (fourth.0, "c")] {
+        group.apply(&Command::SetLocation {
+            member: MemberId(member),
+            zone: String::new(),
+            host: host.to_owned(),
+        });
+    }
+    let catalogue = group.catalogue();
+    let replica = catalogue.members[&fourth].meta_replica;
+    let exchange = MetaAction::ReplaceVoters {
+        voters: BTreeSet::from([ReplicaId(1), ReplicaId(2), replica]),
+        expected_membership_log_id: "0".to_owned(),
+    };
+    assert_eq!(
+        next_meta_step(&catalogue, &meta_view(&[1, 2, 3], &[replica.0])),
+        Some(exchange)
+    );
+    let wanted = catalogue.placement_input().place().placement;
+    let sharing = BTreeSet::from([MemberId(1), MemberId(3)]);
+    assert!(wanted.0.values().all(|members| !members.is_superset(&sharing)));
+}
+
+#[test]
 fn a_failed_meta_voter_is_exchanged_for_one_that_is_well() {
     let mut group = Group::founded(3);
     let member = group.add_member(4);

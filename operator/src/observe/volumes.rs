@@ -1,0 +1,152 @@
+//! Finds out which volumes are tied to a Kubernetes node that is gone or marked for removal, and which classes are the default.
+
+use std::collections::BTreeSet;
+
+use k8s_openapi::api::core::v1::{Node, PersistentVolume, PersistentVolumeClaim, Pod as KubePod};
+use k8s_openapi::api::storage::v1::StorageClass;
+use kube::api::{Api, ListParams};
+use kube::{Client, ResourceExt};
+
+use super::api::{Error, get_error};
+use super::read::SELECTED_NODE;
+use super::{HostState, Observed, Slot};
+use crate::crd::ReplacementMode;
+use crate::names::{DATA_VOLUME, REMOVAL_TAINT};
+use crate::nodes::removal_taints;
+use crate::validate::ValidatedCluster;
+
+const HOSTNAME_LABEL: &str = "kubernetes.io/hostname";
+const DEFAULT_CLASS_ANNOTATION: &str = "storageclass.kubernetes.io/is-default-class";
+
+/// Notes on a slot whether its pod and its volume have to leave their Kubernetes node, or have lost it.
+///
+/// A pod on an ordinary node costs no request. Nothing is noted if the operator lacks a right.
+pub(super) async fn locate(
+    client: &Client,
+    cluster: &ValidatedCluster,
+    pod: &KubePod,
+    claims: &[PersistentVolumeClaim],
+    slot: &mut Slot,
+) -> Result<(), Error> {
+    let claim_name = format!("{DATA_VOLUME}-{}", pod.name_any());
+    let found = claims.iter().find(|claim| claim.name_any() == claim_name);
+    let (Some(kube_claim), Some(seen_pod), Some(claim)) = (found, &mut slot.pod, &mut slot.claim) else {
+        return Ok(());
+    };
+    let host = seen_pod.host.as_ref().filter(|host| host.state != HostState::Gone);
+    let is_marked = host.is_some_and(|host| must_leave(cluster, pod, &host.removal_taints));
+    if (host.is_some() && !is_marked) || !claim.bound || claim.deleting {
+        return Ok(());
+    }
+    let Some(volume) = unless_refused(read_volume(client, kube_claim).await)?.flatten() else {
+        return Ok(());
+    };
+    let Some((label, node_name)) = tied_node(&volume, kube_claim) else {
+        seen_pod.must_leave_node = is_marked;
+        return Ok(());
+    };
+    if is_marked {
+        claim.is_on_marked_node = true;
+        return Ok(());
+    }
+    match unless_refused(find_node(client, label, node_name).await)? {
+        Some(Some(node)) => claim.is_on_marked_node = must_leave(cluster, pod, &removal_taints(&node)),
+        Some(None) => {
+            claim.is_stranded = true;
+            claim.lost_host = Some(node_name.to_owned());
+        }
+        None => {}
+    }
+    Ok(())
+}
+
+/// A pod that tolerates the taint could be scheduled on the same node again, so it stays.
+fn must_leave(cluster: &ValidatedCluster, pod: &KubePod, taints: &[String]) -> bool {
+    let is_tolerated = |taint: &str| {
+        let mut tolerations = pod.spec.iter().flat_map(|spec| &spec.tolerations).flatten();
+        tolerations.any(|toleration| {
+            let is_for_scheduling = matches!(toleration.effect.as_deref(), None | Some("" | "NoSchedule"));
+            is_for_scheduling
+                && toleration
+                    .key
+                    .as_deref()
+                    .is_none_or(|key| key.is_empty() || key == taint)
+        })
+    };
+    let is_automatic = cluster.replacement.mode == ReplacementMode::Automatic;
+    taints
+        .iter()
+        .any(|taint| (is_automatic || taint == REMOVAL_TAINT) && !is_tolerated(taint))
+}
+
+async fn read_volume(client: &Client, claim: &PersistentVolumeClaim) -> Result<Option<PersistentVolume>, Error> {
+    let Some(name) = claim.spec.as_ref().and_then(|spec| spec.volume_name.as_ref()) else {
+        return Ok(None);
+    };
+    let found = Api::all(client.clone()).get_opt(name).await;
+    found.map_err(|source| get_error::<PersistentVolume>(name, source))
+}
+
+/// Returns the label and its value by which a volume requires one single node. Some storage drivers have a label of their own.
+fn tied_node<'a>(volume: &'a PersistentVolume, claim: &PersistentVolumeClaim) -> Option<(&'a str, &'a str)> {
+    let required = volume.spec.as_ref()?.node_affinity.as_ref()?.required.as_ref()?;
+    let [term] = required.node_selector_terms.as_slice() else {
+        return None;
+    };
+    term.match_expressions.iter().flatten().find_map(|requirement| {
+        let [value] = requirement.values.as_deref()? else {
+            return None;
+        };
+        let names_node = requirement.key == HOSTNAME_LABEL || claim.annotations().get(SELECTED_NODE) == Some(value);
+        (requirement.operator == "In" && names_node).then_some((requirement.key.as_str(), value.as_str()))
+    })
+}
+
+async fn find_node(client: &Client, label: &str, value: &str) -> Result<Option<Node>, Error> {
+    let wanted = ListParams::default().labels(&format!("{label}={value}"));
+    let listed = Api::<Node>::all(client.clone()).list(&wanted).await;
+    let listed = listed.map_err(|source| get_error::<Node>(value, source))?;
+    Ok(listed.items.into_iter().next())
+}
+
+/// Returns the default classes among those that a StatefulSet still names and the spec no longer does.
+pub(super) async fn default_classes(
+    client: &Client,
+    cluster: &ValidatedCluster,
+    observed: &Observed,
+) -> Result<BTreeSet<String>, Error> {
+    let of_members = observed
+        .stateful_set
+        .as_ref()
+        .filter(|_| cluster.storage_class.is_none());
+    let groups = cluster.read_groups.iter().filter(|group| group.storage_class.is_none());
+    let of_groups = groups.filter_map(|group| {
+        observed
+            .read_replicas
+            .sets
+            .get(&group.object_name)?
+            .claim_class
+            .as_ref()
+    });
+    let mut defaults = BTreeSet::new();
+    for name in BTreeSet::from_iter(of_groups.chain(of_members.and_then(|set| set.claim_class.as_ref()))) {
+        let found = Api::<StorageClass>::all(client.clone()).get_metadata_opt(name).await;
+        let class = unless_refused(found.map_err(|source| get_error::<StorageClass>(name, source)))?.flatten();
+        if class.is_some_and(|class| {
+            class
+                .annotations()
+                .get(DEFAULT_CLASS_ANNOTATION)
+                .is_some_and(|is| is == "true")
+        }) {
+            defaults.insert(name.clone());
+        }
+    }
+    Ok(defaults)
+}
+
+fn unless_refused<T>(read: Result<T, Error>) -> Result<Option<T>, Error> {
+    match read {
+        Err(error) if error.refusal().is_some() => Ok(None),
+        other => other.map(Some),
+    }
+}

@@ -1,0 +1,151 @@
+//! Kubernetes nodes that are deleted or marked for removal, and what the database knows of the members' nodes.
+
+use kotoba_operator::crd::ConditionType::{Ready, Stalled};
+use serde_json::{Value, json};
+
+use super::{assert_condition, assert_stalled, settle, uids};
+use crate::database::Standing;
+use crate::security::running;
+use crate::world::{MAX_PASSES, World, is};
+
+const CLAIMS: &str = "persistentvolumeclaims";
+
+async fn on_local_volumes(spec: Value) -> World {
+    let mut world = World::new(spec);
+    world.has_local_volumes = true;
+    world.run_until_ready().await;
+    world
+}
+
+fn automatic() -> Value {
+    json!({ "replicas": 3, "replacement": { "mode": "Automatic", "afterSeconds": 60 } })
+}
+
+fn delete_node(world: &World, slot: u32) {
+    world.api.store().delete("nodes", &format!("node-{slot}"));
+    world.delete_pod(&format!("g-{slot}"));
+}
+
+fn taint(world: &World, key: &str) {
+    let taints = json!([{ "key": key, "effect": "NoSchedule" }]);
+    world
+        .api
+        .store()
+        .edit("nodes", "node-1", |node| node["spec"]["taints"] = taints);
+}
+
+fn nodes_of_pods(world: &World) -> Vec<Value> {
+    let pods = world.api.store().all("pods");
+    pods.iter().map(|pod| pod["spec"]["nodeName"].clone()).collect()
+}
+
+fn member_ids(world: &World) -> Vec<u64> {
+    world.database.state().current().map(|(id, _)| *id).collect()
+}
+
+#[tokio::test]
+async fn a_member_whose_node_is_gone_is_replaced_after_one_wait() {
+    let mut world = on_local_volumes(automatic()).await;
+    delete_node(&world, 1);
+    let status = settle(&mut world).await;
+    assert_condition(&status, "Ready False LostVolume", &["node-1", "takes its place in"]);
+    assert_condition(&status, "Degraded True NodeLost", &["node-1"]);
+    assert!(!is(&status, Stalled) && world.api.deleted().is_empty());
+    world.let_time_pass(60);
+    world.run_until_ready().await;
+    assert_eq!(member_ids(&world), [1, 3, 4]);
+}
+
+#[tokio::test]
+async fn in_manual_mode_a_lost_node_stalls_until_its_member_is_named() {
+    let mut world = on_local_volumes(json!({ "replicas": 3 })).await;
+    delete_node(&world, 1);
+    settle(&mut world).await;
+    world.let_time_pass(86_400);
+    assert_stalled(
+        &settle(&mut world).await,
+        &["node-1", "kotoba.dev/replace-member: \"2\""],
+    );
+    assert!(world.api.deleted().is_empty());
+    world.annotate("kotoba.dev/replace-member", "2");
+    world.run_until_ready().await;
+    assert_eq!(member_ids(&world), [1, 3, 4]);
+}
+
+#[tokio::test]
+async fn no_claim_is_deleted_while_its_copies_may_be_needed() {
+    let mut two_members = automatic();
+    two_members["replicas"] = json!(2);
+    for (spec, lost_slots) in [(automatic(), &[1, 2][..]), (two_members, &[1])] {
+        let mut world = on_local_volumes(spec).await;
+        lost_slots.iter().for_each(|slot| delete_node(&world, *slot));
+        settle(&mut world).await;
+        world.let_time_pass(86_400);
+        let status = settle(&mut world).await;
+        assert!(is(&status, Stalled) && world.api.deleted().is_empty(), "{status:#?}");
+    }
+}
+
+#[tokio::test]
+async fn a_volume_that_can_follow_its_pod_is_not_replaced() {
+    let mut world = World::new(automatic());
+    world.run_until_ready().await;
+    let claims = uids(&world, CLAIMS);
+    delete_node(&world, 2);
+    taint(&world, "kotoba.dev/remove");
+    settle(&mut world).await;
+    world.run_until_ready().await;
+    assert_eq!(nodes_of_pods(&world), ["node-0"; 3]);
+    assert_eq!(uids(&world, CLAIMS), claims);
+}
+
+#[tokio::test]
+async fn a_member_leaves_a_marked_node_while_the_budget_holds_the_drain_back() {
+    for (spec, key) in [
+        (json!({ "replicas": 3 }), "kotoba.dev/remove"),
+        (automatic(), "karpenter.sh/disrupted"),
+    ] {
+        let mut world = on_local_volumes(spec).await;
+        taint(&world, key);
+        for _ in 0..2 * MAX_PASSES {
+            world.pass().await.unwrap();
+            let members = Vec::from_iter(world.database.state().current().map(|(_, member)| member.standing));
+            assert!(members.iter().filter(|standing| **standing == Standing::Active).count() >= 3);
+            let budget = &world.object("poddisruptionbudgets", "g")["spec"]["minAvailable"];
+            assert!(!member_ids(&world).contains(&2) || budget.as_u64() >= Some(members.len() as u64));
+            if is(&world.status(), Ready) {
+                break;
+            }
+            world.tick().await;
+        }
+        assert!(is(&world.status(), Ready) && !nodes_of_pods(&world).contains(&json!("node-1")));
+        assert_eq!(world.object("poddisruptionbudgets", "g")["spec"]["minAvailable"], 2);
+    }
+}
+
+#[tokio::test]
+async fn in_manual_mode_the_taint_of_an_autoscaler_moves_nothing() {
+    let mut world = on_local_volumes(json!({ "replicas": 3 })).await;
+    taint(&world, "ToBeDeletedByClusterAutoscaler");
+    assert!(is(&settle(&mut world).await, Ready) && world.api.deleted().is_empty());
+}
+
+#[tokio::test]
+async fn the_database_learns_the_node_and_the_zone_of_each_member() {
+    let mut world = running(json!({ "replicas": 3 })).await;
+    let locations = |world: &World| {
+        let state = world.database.state();
+        Vec::from_iter(
+            state
+                .current()
+                .map(|(id, member)| format!("{} {}", member.zone, state.hosts[id])),
+        )
+    };
+    settle(&mut world).await;
+    assert_eq!(locations(&world), ["a node-0", "b node-1", "c node-2"]);
+    world.edit_spec(|spec| spec["topology"] = json!({ "zoneKey": "topology.kubernetes.io/region" }));
+    taint(&world, "kotoba.dev/remove");
+    world.run_until_ready().await;
+    settle(&mut world).await;
+    assert_eq!(locations(&world), ["eu node-0", "ap node-2", "ap node-2"]);
+}

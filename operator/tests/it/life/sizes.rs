@@ -1,0 +1,91 @@
+//! Volumes that grow by themselves, and edits that would make them too small.
+
+use kotoba_operator::crd::ConditionType::Ready;
+use serde_json::{Value, json};
+
+use super::{assert_condition, assert_stalled, settle, uids};
+use crate::world::{World, is};
+
+const CLAIMS: &str = "persistentvolumeclaims";
+const GIB: u64 = 1 << 30;
+
+fn sizes(world: &World) -> Vec<Value> {
+    let claims = world.api.store().all(CLAIMS);
+    claims
+        .iter()
+        .map(|claim| claim["spec"]["resources"]["requests"]["storage"].clone())
+        .collect()
+}
+
+async fn with_storage(storage: Value) -> World {
+    let mut world = World::new(json!({ "replicas": 3, "storage": storage }));
+    world.run_until_ready().await;
+    world
+}
+
+#[tokio::test]
+async fn volumes_grow_once_for_each_shortage_and_stop_at_the_limit() {
+    let storage = json!({ "size": "10Gi", "maxSize": "20Gi" });
+    let mut world = with_storage(storage.clone()).await;
+    let pods = uids(&world, "pods");
+    world.database.state().data_and_room_bytes = (6 * GIB, 4 * GIB);
+    world.let_time_pass(60);
+    settle(&mut world).await;
+    assert_eq!(sizes(&world), ["10Gi"; 3]);
+
+    world.database.state().data_and_room_bytes = (8 * GIB, 2 * GIB);
+    let status = settle(&mut world).await;
+    assert_eq!(sizes(&world), ["15360Mi"; 3]);
+    assert_eq!(status.storage_size.as_deref(), Some("15360Mi"));
+
+    world.let_time_pass(60);
+    assert_condition(
+        &settle(&mut world).await,
+        "VolumesHealthy False LimitReached",
+        &["spec.storage.maxSize"],
+    );
+    assert_eq!(sizes(&world), ["20Gi"; 3]);
+
+    world.database.state().data_and_room_bytes = (GIB, 19 * GIB);
+    world.orphan_cluster();
+    world.put_cluster(json!({ "replicas": 3, "storage": storage }));
+    assert_condition(&settle(&mut world).await, "VolumesHealthy True Ok", &[]);
+    assert!(is(&world.status(), Ready) && uids(&world, "pods") == pods);
+}
+
+#[tokio::test]
+async fn a_reverted_size_waits_for_consent_if_the_volumes_would_be_more_than_half_full() {
+    let mut world = with_storage(json!({ "size": "10Gi" })).await;
+    world.database.state().data_and_room_bytes = (6 * GIB, 14 * GIB);
+    world.edit_spec(|spec| spec["storage"]["size"] = json!("20Gi"));
+    settle(&mut world).await;
+    let claims = uids(&world, CLAIMS);
+    world.edit_spec(|spec| spec["storage"]["size"] = json!("10Gi"));
+    world.database.state().mute = true;
+    settle(&mut world).await;
+    world.database.state().mute = false;
+    assert_stalled(
+        &settle(&mut world).await,
+        &["more than half full", "spec.storage.forceShrink"],
+    );
+    assert_eq!(uids(&world, CLAIMS), claims);
+
+    world.edit_spec(|spec| spec["storage"]["forceShrink"] = json!(true));
+    assert_condition(&settle(&mut world).await, "VolumesHealthy False Moving", &[]);
+}
+
+#[tokio::test]
+async fn removing_the_name_of_the_default_class_moves_no_member() {
+    let mut world = with_storage(json!({ "storageClassName": "standard" })).await;
+    let metadata =
+        json!({ "name": "standard", "annotations": { "storageclass.kubernetes.io/is-default-class": "true" } });
+    let class = json!({ "apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": metadata });
+    world
+        .api
+        .store()
+        .put(("storageclasses".into(), String::new(), "standard".into()), class);
+    let claims = uids(&world, CLAIMS);
+    world.edit_spec(|spec| spec["storage"] = json!({}));
+    assert!(is(&settle(&mut world).await, Ready));
+    assert_eq!(uids(&world, CLAIMS), claims);
+}

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Prints the path of a program that the checks or the measurements use (helm, kubeconform, kube-score, checkov, promtool, etcd), or
-# of the folder of schemas that kubeconform reads; builds it into the cache where it is missing.
+# Prints the path of a program that the checks or the measurements use (helm, kubeconform, kube-score, checkov, promtool, etcd,
+# kstatus), or of the folder of schemas that kubeconform reads; builds it into the cache where it is missing.
 # Needs no root. Ends with 77 where Go, or for checkov Python's venv, is not available, and says so.
 set -euo pipefail
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -16,10 +16,11 @@ main() {
     etcd) version=$ETCD_VERSION ;;
     helm) version=$HELM_VERSION ;;
     kubeconform) version=$KUBECONFORM_VERSION ;;
+    kstatus) version=$KSTATUS_VERSION ;;
     kube-score) version=$KUBE_SCORE_VERSION ;;
     schemas) version=$KUBERNETES_VERSION+$PROMETHEUS_OPERATOR_VERSION+$(cksum <"$HERE/install/schemas.sh") folder=schemas path=$SCHEMAS ;;
     promtool) version=$PROMETHEUS_MODULE_VERSION ;;
-    *) echo "usage: build-tool.sh checkov|etcd|helm|kubeconform|kube-score|promtool|schemas" >&2 && exit 2 ;;
+    *) echo "usage: build-tool.sh checkov|etcd|helm|kstatus|kubeconform|kube-score|promtool|schemas" >&2 && exit 2 ;;
   esac
   if ! is_built "$path" "$1" "$version"; then
     if [[ $1 == checkov ]]; then

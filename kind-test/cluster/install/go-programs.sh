@@ -41,6 +41,38 @@ func main() { coremain.Run() }
 PROGRAM
 }
 
+# The program prints Flux's verdict on the object in the JSON file that its argument names.
+build_kstatus() {
+  go_build "$1/kstatus" "github.com/fluxcd/cli-utils v$KSTATUS_VERSION" . <<'PROGRAM'
+package main
+
+import (
+	"fmt"
+	"log"
+	"os"
+
+	"github.com/fluxcd/cli-utils/pkg/kstatus/status"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+func main() {
+	text, err := os.ReadFile(os.Args[1])
+	if err != nil {
+		log.Fatal(err)
+	}
+	var object unstructured.Unstructured
+	if err := object.UnmarshalJSON(text); err != nil {
+		log.Fatal(err)
+	}
+	result, err := status.Compute(&object)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Printf("%s: %s\n", result.Status, result.Message)
+}
+PROGRAM
+}
+
 # go_build OUT_FILE REQUIREMENT PACKAGE [FLAG...]: the package "." is read from the standard input.
 go_build() {
   local module out=$1 requirement=$2 package=$3

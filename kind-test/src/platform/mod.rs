@@ -115,6 +115,11 @@ impl Platform {
         self.kind == Kind::Namespaces
     }
 
+    /// Returns whether the nodes share the file systems of this machine, and register again after `start_node`.
+    pub fn is_on_this_machine(&self) -> bool {
+        self.kind == Kind::Namespaces
+    }
+
     /// Stops or resumes the traffic between a pod of that node and another pod.
     pub async fn set_link(&self, settings: &Settings, node: &str, [pod, other]: [&str; 2], is_up: bool) -> Result<()> {
         let action = if is_up { "reunite" } else { "separate" };

@@ -498,6 +498,26 @@ pub const ALL: &[Step] = &[
         life::migration::from_bolt_server
     ),
     life_step!(
+        "wrong-sidecar",
+        "a sidecar keeps all pods of a new cluster unready, and is corrected",
+        life::gitops::wrong_sidecar
+    ),
+    life_step!(
+        "autoscaled",
+        "an autoscaler deletes no copy, and zero replicas suspend the cluster",
+        life::gitops::autoscaled
+    ),
+    life_step!(
+        "gitops",
+        "all objects get a label, a user of another namespace logs in, and only the last spec drops a database",
+        life::gitops::labels_databases_and_guests
+    ),
+    life_step!(
+        "auto-grow",
+        "volumes of limited size grow before a write is refused",
+        life::growth::before_full
+    ),
+    life_step!(
         "wrong-region",
         "a misspelt region and a pair of regions are refused with the reason",
         life::regions::wrong_region
@@ -532,6 +552,16 @@ pub const ALL: &[Step] = &[
         "drains",
         "all nodes are drained in turn under a writer, with the operator and without it",
         life::maintenance::drains
+    ).during(Phase::Alone),
+    life_step!(
+        "node-marked",
+        "a member leaves a node that is marked for removal, and the drain waits for it",
+        life::nodes::marked
+    ).during(Phase::Alone),
+    life_step!(
+        "node-deleted",
+        "a node with a local volume is deleted, and the cluster returns to three copies by itself",
+        life::nodes::deleted
     ).during(Phase::Alone),
     life_step!(
         "shared-node",

@@ -53,7 +53,7 @@ pub async fn node_lost(trial: &mut Trial) -> Result<()> {
 }
 
 /// A member's pod and its node, on which no operator runs: that one's end would be another test.
-async fn choose(trial: &Trial) -> Result<(String, String)> {
+pub(super) async fn choose(trial: &Trial) -> Result<(String, String)> {
     let node = |pod: &Pod| pod.spec.as_ref()?.node_name.clone();
     let operators = trial.operator_pods().list().await?;
     let taken: BTreeSet<String> = operators.values().filter_map(node).collect();

@@ -229,14 +229,14 @@ async fn enlarge(trial: &Trial, size: &str, by_hand: bool) -> Result<()> {
     Ok(())
 }
 
-fn asked_size(claim: &PersistentVolumeClaim) -> Option<(String, String)> {
+pub(super) fn asked_size(claim: &PersistentVolumeClaim) -> Option<(String, String)> {
     let spec = claim.spec.as_ref()?;
     let requests = spec.resources.as_ref()?.requests.as_ref()?;
     Some((requests.get("storage")?.0.clone(), spec.volume_name.clone()?))
 }
 
 /// A directory has no size, so writing it down is all that there is to be done.
-async fn resize(
+pub(super) async fn resize(
     client: &Client,
     claims: &Api<PersistentVolumeClaim>,
     (claim, volume): (&str, &str),

@@ -156,7 +156,7 @@ async fn copy_class(trial: &Trial, name: &str) -> Result<()> {
 }
 
 /// Returns only if a partition has voters in fewer than three zones.
-async fn watch_copies(database: &Member) -> Result<()> {
+pub(super) async fn watch_copies(database: &Member) -> Result<()> {
     let mut looks = tokio::time::interval(Duration::from_millis(500));
     loop {
         looks.tick().await;

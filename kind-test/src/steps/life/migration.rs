@@ -5,7 +5,8 @@ use kotoba_proto::KotobaCluster;
 use serde_json::json;
 
 use super::disasters::rows;
-use super::{LIMIT, apply, create, delete_with_disks, expect_stall, wait_until_ready};
+use super::{LIMIT, apply, create, delete_with_disks, expect_stall, finish, wait_until_ready};
+use crate::inventory;
 use crate::kubectl::Kubectl;
 use crate::trial::Trial;
 use crate::wait::{until, when_none};
@@ -31,10 +32,14 @@ pub async fn from_bolt_server(trial: &mut Trial) -> Result<()> {
             "caConfigMap": format!("{name}-ca"),
             "database": database,
         });
-        json!({"replicas": 3, "access": {"anonymous": "Reader"}, "bootstrap": {"neo4j": neo4j}})
+        json!({"replicas": 3, "access": {"anonymous": "Writer"}, "bootstrap": {"neo4j": neo4j}})
     };
     let mut second = trial.neighbour("moved")?;
-    let resource = apply(&second, spec("misspelt")).await?;
+    let mut open = spec("neo4j");
+    open.as_object_mut().map(|fields| fields.remove("access"));
+    let resource = apply(&second, open).await?;
+    expect_stall(&resource, "MigrationRefused", &["spec.access"]).await?;
+    apply(&second, spec("misspelt")).await?;
     expect_stall(
         &resource,
         "MigrationFailed",
@@ -60,5 +65,12 @@ pub async fn from_bolt_server(trial: &mut Trial) -> Result<()> {
         Ok(when_none((!left.is_empty()).then_some(left)))
     })
     .await?;
+
+    let (before, writer) = (inventory::take(&mut second).await?, second.writer().await?);
+    kubectl.run("delete kc moved --cascade=orphan").await?;
+    create(&second, spec("neo4j")).await?;
+    finish(&mut second, writer).await?;
+    let after = inventory::take(&mut second).await?;
+    ensure!(before == after, "there was {before:?} and is {after:?}");
     delete_with_disks(&mut second).await
 }

@@ -107,7 +107,7 @@ async fn each_reaches_only_its_database(trial: &Trial, librarian: Login<'_>, aud
     expect_output(trial, Login::Certificate("report-login"), &[BOOKS], "books\n500\n").await
 }
 
-async fn as_admin(trial: &mut Trial) -> Result<KotobaCluster> {
+pub(super) async fn as_admin(trial: &mut Trial) -> Result<KotobaCluster> {
     log_in_as_admin(trial).await?;
     let address = trial.forward().await?;
     Ok(KotobaCluster::connect_as(
@@ -166,10 +166,10 @@ async fn delete_resources(trial: &mut Trial) -> Result<()> {
     let scratch = backup::apply(trial, "KotobaDatabase", "scratch", spec).await?;
     expect(&scratch, ("Ready", "True", "Created"), &["is dropped"]).await?;
     kubectl.run("delete kdb,ku --all").await?;
-    until("end of the users and their Secrets", LIMIT, || async {
+    until("end of the users and their certificates", LIMIT, || async {
         let users = rows(&admin, "SHOW USERS").await?.len();
         let secrets = kubectl
-            .run("get secrets --selector kotoba.dev/user --output name")
+            .run("get secrets --selector kotoba.dev/user --field-selector type=kubernetes.io/tls --output name")
             .await?;
         Ok(when_none(
             (users > 1 || !secrets.is_empty()).then(|| format!("{users} users, and {secrets}")),

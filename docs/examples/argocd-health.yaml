@@ -16,11 +16,11 @@ data:
     if ready == nil or status.observedGeneration ~= obj.metadata.generation then
       return {status = "Progressing", message = "the operator has not seen the last change yet"}
     end
+    if obj.kind ~= "KotobaUser" and (ready.reason == "Suspended" or ready.reason == "Paused") then
+      return {status = "Suspended", message = ready.message}
+    end
     if stalled ~= nil and stalled.status == "True" then
       return {status = "Degraded", message = stalled.message}
-    end
-    if ready.reason == "Suspended" or ready.reason == "Paused" then
-      return {status = "Suspended", message = ready.message}
     end
     if ready.status == "True" then
       return {status = "Healthy", message = ready.message}

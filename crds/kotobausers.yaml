@@ -53,7 +53,8 @@ spec:
               clusterNamespace:
                 description: |-
                   The namespace of the cluster, whose spec.access.namespaces must admit the namespace of this resource. It cannot be
-                  changed. Default: the namespace of this resource.
+                  changed. In a cluster of another namespace, the user is named `NAME@NAMESPACE`. Default: the namespace of this
+                  resource.
                 maxLength: 63
                 nullable: true
                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$

@@ -24,7 +24,7 @@ use crate::metrics::{Metrics, PassResult};
 use crate::names::ClusterName;
 use crate::nodes::UsedNodes;
 use crate::observe::{self, Observed, ask_database, read_kubernetes};
-use crate::plan::{FollowJob, Plan, RECHECK_AT_REST, RestoreJob, plan, settle};
+use crate::plan::{FollowJob, Plan, RECHECK_AT_REST, ReadReplicaChange, RestoreJob, plan, settle};
 use crate::platform::Platform;
 use crate::refusal::is_namespace_ending;
 use crate::resources::WatchedResources;
@@ -375,7 +375,10 @@ async fn apply(
     if plan.read_replicas.applies_objects {
         still_leading(context)?;
         let objects = read_replicas::build(valid, observed, plan, &context.platform);
-        let changes = &plan.read_replicas.changes;
+        // A StatefulSet whose pods Kubernetes refuses could not be created again.
+        let is_safe =
+            |change: &&ReadReplicaChange| !refusals.of_pods || !matches!(change, ReadReplicaChange::RecreateSet { .. });
+        let changes = &Vec::from_iter(plan.read_replicas.changes.iter().filter(is_safe).cloned());
         let applying = apply_read_replicas(client, &context.admin, &valid.name, observed, &objects, changes);
         read_replica_failures = Box::pin(applying).await?;
     }

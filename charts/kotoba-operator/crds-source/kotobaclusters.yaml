@@ -3039,8 +3039,15 @@ spec:
                 nullable: true
                 type: string
               storageSize:
-                description: The size that the volumes have reached. It is present only while spec.storage.maxSize is set.
+                description: |-
+                  The size that the volumes are to have. It exceeds spec.storage.size after they have grown towards
+                  spec.storage.maxSize, and while a smaller size is refused.
                 maxLength: 32
+                nullable: true
+                type: string
+              storageSizeSince:
+                description: The time since which all volumes have had that size. It is absent while one of them is smaller.
+                format: date-time
                 nullable: true
                 type: string
               upgrade:

@@ -59,10 +59,15 @@ pub struct KotobaClusterStatus {
     #[schemars(length(max = 500))]
     pub default_image: Option<String>,
 
-    /// The size that the volumes have reached. It is present only while spec.storage.maxSize is set.
+    /// The size that the volumes are to have. It exceeds spec.storage.size after they have grown towards
+    /// spec.storage.maxSize, and while a smaller size is refused.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 32))]
     pub storage_size: Option<String>,
+
+    /// The time since which all volumes have had that size. It is absent while one of them is smaller.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub storage_size_since: Option<Time>,
 
     /// The activity of the members in copying, splitting, restoring and indexing data. It is absent while the cluster is
     /// ready.

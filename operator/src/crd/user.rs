@@ -43,7 +43,8 @@ pub struct KotobaUserSpec {
     pub cluster: String,
 
     /// The namespace of the cluster, whose spec.access.namespaces must admit the namespace of this resource. It cannot be
-    /// changed. Default: the namespace of this resource.
+    /// changed. In a cluster of another namespace, the user is named `NAME@NAMESPACE`. Default: the namespace of this
+    /// resource.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 63), regex(pattern = "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"))]
     pub cluster_namespace: Option<String>,

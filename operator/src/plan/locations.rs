@@ -25,7 +25,8 @@ pub(super) fn changes(cluster: &ValidatedCluster, observed: &Observed) -> Vec<Se
         let pod = observed.pod(seen_in(observed, &catalogue.cluster_id, member)?)?;
         let host = pod.host.as_ref().filter(|host| host.state == HostState::Ready)?;
         // A node may lack its label for a moment, and the region of a member is fixed.
-        let is_known = !host.zone.is_empty() && host.zone.split_once('/').map(|(region, _)| region) == member.region();
+        let has_label = !host.zone.is_empty() && !host.zone.ends_with('/');
+        let is_known = has_label && host.zone.split_once('/').map(|(region, _)| region) == member.region();
         let zone = if is_known { &host.zone } else { &member.zone };
         (*zone != member.zone || host.name != member.host).then(|| SetLocationRequest {
             member_id: member.id,

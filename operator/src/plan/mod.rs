@@ -54,7 +54,7 @@ pub use places::{Places, seen_in};
 pub use read_replicas::{ReadReplicaChange, ReadReplicaPlan};
 pub use recovery::{RestoreJob, recovery_status};
 pub use scale::{SAFE_COPIES, applied_scale, wanted_scale};
-pub use sizes::{needs_room, settle};
+pub use sizes::{needs_room, settle, size_reached_at};
 pub use storage::MoveMark;
 pub use volumes::{ClaimGrowth, to_be_moved};
 pub use wait::{Predicate, Wait};

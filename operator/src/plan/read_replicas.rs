@@ -162,8 +162,7 @@ fn change_volumes(cluster: &ValidatedCluster, observed: &Observed, group: &ReadG
     let mut changes = Vec::new();
     for (pod, slot, claim) in claimed {
         let is_lost = claim.is_stranded && cluster.replacement.mode == ReplacementMode::Automatic;
-        let must_leave = slot.pod.as_ref().is_some_and(|pod| pod.must_leave_node);
-        if claim.move_cause.is_none() && !is_lost && !must_leave {
+        if claim.move_cause.is_none() && !is_lost {
             changes.extend(enlarge(group, &pod, slot));
         } else if may_stop_one || slot.pod.as_ref().is_none_or(|pod| !pod.ready) {
             may_stop_one = false;

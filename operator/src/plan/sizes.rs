@@ -2,13 +2,13 @@
 //!
 //! This precedes the plan, so that all later steps see one size.
 
-use k8s_openapi::jiff::SignedDuration;
+use k8s_openapi::jiff::{SignedDuration, Timestamp};
 
 use super::departure::gib;
 use super::{founding, sure_catalogue};
-use crate::crd::{ConditionType, Health, condition_of};
-use crate::observe::{Catalogue, Observed};
-use crate::validate::{ValidatedCluster, quantity};
+use crate::crd::Health;
+use crate::observe::{Catalogue, Claim, Observed};
+use crate::validate::{ReadGroup, ValidatedCluster, quantity};
 
 /// A volume grows when less than this share of it is left.
 const LEAST_FREE_SHARE: f64 = 0.3;
@@ -28,11 +28,22 @@ pub fn settle(spec: &ValidatedCluster, observed: &Observed) -> ValidatedCluster 
         if group.inherits_size {
             group.storage_size.clone_from(&cluster.storage_size);
         }
-        if let Some(set) = observed.read_replicas.sets.get(&group.object_name) {
-            group.replicas = set.replicas.clamp(group.replicas, group.max_replicas);
-        }
+        group.replicas = present_replicas(group, observed).clamp(group.replicas, group.max_replicas);
     }
     cluster
+}
+
+/// The pods tell what an autoscaler has asked for while their StatefulSet is being created again.
+fn present_replicas(group: &ReadGroup, observed: &Observed) -> u32 {
+    let seen = &observed.read_replicas;
+    if let Some(set) = seen.sets.get(&group.object_name) {
+        return set.replicas;
+    }
+    let runs = |slot: &u32| {
+        let slot = seen.slots.get(&format!("{}-{slot}", group.object_name));
+        slot.and_then(|slot| slot.pod.as_ref()).is_some_and(|pod| !pod.deleting)
+    };
+    (0..group.max_replicas).rfind(runs).map_or(0, |slot| slot + 1)
 }
 
 /// The claims count beside the status, so that the reached size survives the loss of the resource.
@@ -49,7 +60,7 @@ fn grown_size(cluster: &ValidatedCluster, observed: &Observed, limit: &str) -> S
     };
     let mut size = known.fold(cluster.storage_size.clone(), larger);
     let is_cramped = sure_catalogue(cluster, observed).is_some_and(|catalogue| needs_room(catalogue, &size));
-    if is_cramped && !cluster.paused && has_expansion_ended(observed) {
+    if is_cramped && !cluster.paused && has_expansion_ended(cluster, observed, &size) {
         size = format!("{}Mi", (bytes(&size) * GROWTH_FACTOR / MIB).ceil());
     }
     if bytes(&size) > bytes(limit) {
@@ -67,16 +78,29 @@ pub fn needs_room(catalogue: &Catalogue, size: &str) -> bool {
         || members.any(|member| member.disk_full || (1..least_bytes).contains(&member.room_bytes))
 }
 
-fn has_expansion_ended(observed: &Observed) -> bool {
-    condition_of(&observed.recorded.conditions, ConditionType::VolumesHealthy).is_some_and(|healthy| {
-        let lasted = observed.now.duration_since(healthy.last_transition_time.0);
-        !healthy.reason.starts_with("Resiz") && lasted >= ROOM_IS_REPORTED_WITHIN
-    })
+fn has_expansion_ended(cluster: &ValidatedCluster, observed: &Observed, size: &str) -> bool {
+    size_reached_at(cluster, observed, size)
+        .is_some_and(|reached| observed.now.duration_since(reached) >= ROOM_IS_REPORTED_WITHIN)
+}
+
+/// Returns since when all volumes have had this size. It is none while one of them is smaller.
+pub fn size_reached_at(cluster: &ValidatedCluster, observed: &Observed, size: &str) -> Option<Timestamp> {
+    let has_size = |claim: &Claim| {
+        let capacity = claim.capacity.as_ref().unwrap_or(&claim.size);
+        claim.resizing.is_none() && bytes(&claim.size).min(bytes(capacity)) >= bytes(size)
+    };
+    let mut claims = (0..cluster.replicas).filter_map(|slot| observed.claim(slot));
+    let recorded = &observed.recorded;
+    let is_recorded_size = recorded.storage_size.as_deref().map(bytes) == Some(bytes(size));
+    let since = recorded.storage_size_since.as_ref().filter(|_| is_recorded_size);
+    claims.all(has_size).then(|| since.map_or(observed.now, |time| time.0))
 }
 
 /// Keeps the present size until all members are known to fill at most half of the smaller one.
 fn hold_back_shrink(cluster: &mut ValidatedCluster, observed: &Observed) {
-    let present = observed.stateful_set.as_ref().and_then(|set| set.claim_size.as_ref());
+    // The StatefulSet is missing for a moment whenever its claim template is replaced.
+    let of_set = observed.stateful_set.as_ref().and_then(|set| set.claim_size.as_ref());
+    let present = of_set.or(observed.recorded.storage_size.as_ref());
     let Some(present) = present.filter(|present| bytes(present) > bytes(&cluster.storage_size)) else {
         return;
     };

@@ -36,23 +36,23 @@ impl StorageEdit<'_> {
     /// Returns why a claim is to be replaced.
     pub fn cause(&self, claim: &Claim) -> Option<MoveCause> {
         let class = claim.storage_class.as_deref();
+        let is_moved_anyway = claim.move_cause.is_some_and(|cause| cause != MoveCause::Node);
         let is_in_wrong_class = match self.wanted.class {
-            Some(wanted) => class != Some(wanted) && (self.changes_class() || claim.move_cause.is_some()),
+            Some(wanted) => class != Some(wanted) && (self.changes_class() || is_moved_anyway),
             None if self.changes_class() => {
                 class == self.template.class && !class.is_some_and(|class| self.default_classes.contains(class))
             }
             None => claim.move_cause == Some(MoveCause::DefaultClass),
         };
-        let is_too_large =
-            quantity(&claim.size) > quantity(self.wanted.size) && (self.shrinks() || claim.move_cause.is_some());
+        let is_too_large = quantity(&claim.size) > quantity(self.wanted.size) && (self.shrinks() || is_moved_anyway);
         if claim.move_cause == Some(MoveCause::Requested) {
             claim.move_cause
-        } else if claim.is_on_marked_node {
-            Some(MoveCause::Node)
         } else if is_in_wrong_class {
             Some(self.wanted.class.map_or(MoveCause::DefaultClass, |_| MoveCause::Class))
+        } else if is_too_large {
+            Some(MoveCause::Size)
         } else {
-            is_too_large.then_some(MoveCause::Size)
+            claim.is_on_marked_node.then_some(MoveCause::Node)
         }
     }
 

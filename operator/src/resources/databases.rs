@@ -71,7 +71,7 @@ pub(super) async fn reconcile(
         let database = listed.find(|database| database.name == resource.target());
         let verdict = progress.judge(keep(cluster, resources, resource, database).await);
         let exists = [CREATED, ADOPTED].contains(&verdict.reason);
-        online.extend(exists.then(|| resource.target().to_owned()));
+        online.extend(exists.then(|| resource.target()));
         let seen_in = cluster.status.cluster_id.as_deref().filter(|_| exists);
         progress.report(cluster.context, resource, verdict, seen_in).await;
     }
@@ -85,7 +85,7 @@ async fn keep(
     database: Option<&ListedDatabase>,
 ) -> Result<Verdict, Error> {
     let admin = &cluster.context.admin;
-    let name = resource.target();
+    let name = &resource.target();
     let note = Note::text_for(cluster, resource);
     let creator = database.and_then(Note::of).map(|note| note.resource);
     if let Some(rival) = resources.rival_of(resource, creator.as_deref()) {

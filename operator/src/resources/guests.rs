@@ -9,6 +9,8 @@ use crate::status::Verdict;
 use crate::validate::ValidatedCluster;
 
 const NOT_ADMITTED: &str = "NotAdmitted";
+/// The database refuses longer names of users.
+const MAX_NAME_LENGTH: usize = 63;
 
 /// Returns why the cluster does not admit this user. The database then has no such user.
 pub(super) fn refusal(cluster: &ValidatedCluster, user: &KotobaUser) -> Option<Verdict> {
@@ -21,6 +23,13 @@ pub(super) fn refusal(cluster: &ValidatedCluster, user: &KotobaUser) -> Option<V
             format!("{field} does not name the namespace {namespace}"),
         ));
     };
+    if user.target().len() > MAX_NAME_LENGTH {
+        let message = format!(
+            "the user name {} has more than {MAX_NAME_LENGTH} characters: create the resource with a shorter spec.name",
+            user.target()
+        );
+        return Some(Verdict::no(NOT_ADMITTED, message));
+    }
     let is_admitted = |database: &str| {
         admitted
             .databases

@@ -45,7 +45,7 @@ pub(super) trait Managed:
     }
 
     /// Returns the name of the database or of the user.
-    fn target(&self) -> &str;
+    fn target(&self) -> String;
 
     fn status(&self) -> Option<&Self::Status>;
 
@@ -75,9 +75,9 @@ impl Managed for KotobaDatabase {
         }
     }
 
-    fn target(&self) -> &str {
+    fn target(&self) -> String {
         let name = self.spec.name.as_ref().or(self.metadata.name.as_ref());
-        database_name(name.map_or("", String::as_str))
+        database_name(name.map_or("", String::as_str)).to_owned()
     }
 
     fn status(&self) -> Option<&Self::Status> {
@@ -113,9 +113,14 @@ impl Managed for KotobaUser {
         }
     }
 
-    fn target(&self) -> &str {
+    fn target(&self) -> String {
         let name = self.spec.name.as_ref().or(self.metadata.name.as_ref());
-        name.map_or("", String::as_str)
+        let name = name.cloned().unwrap_or_default();
+        // A certificate or a restored user is bound to the name alone, so no guest may choose the name of another user.
+        match self.namespace().filter(|_| self.is_guest()) {
+            Some(namespace) => format!("{name}@{namespace}"),
+            None => name,
+        }
     }
 
     fn status(&self) -> Option<&Self::Status> {
@@ -168,7 +173,7 @@ impl<K: Managed> Listed<K> {
     /// database has noted, or else the oldest.
     pub fn rival_of(&self, resource: &K, noted: Option<&str>) -> Option<String> {
         let target = resource.target();
-        let holder = noted.filter(|noted| self.has(noted, target)).map(str::to_owned);
+        let holder = noted.filter(|noted| self.has(noted, &target)).map(str::to_owned);
         let oldest = || {
             self.items
                 .iter()

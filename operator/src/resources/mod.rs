@@ -71,6 +71,9 @@ pub async fn reconcile_resources(name: &ClusterName, context: &Context) -> Resul
         Ok(cluster) => {
             if cluster.listed.databases.iter().any(|database| database.is_restoring) {
                 progress.outlook = Outlook::Changing;
+            } else if progress.outlook == Outlook::Stalled {
+                // The cluster serves, so what stalls it holds no database or user back.
+                progress.outlook = Outlook::Settled;
             }
             let online = Box::pin(databases::reconcile(&cluster, &databases, &mut progress)).await;
             if progress.failure.is_none() && !progress.is_waiting {

@@ -99,6 +99,7 @@ fn changes_of<'a, K: Managed>(
     events
         .backoff(PAUSE_FOR_OTHERS)
         .inspect_ok(move |event| note(&context.watched, namespace, event))
+        .inspect_err(move |_| context.watched.note_failure(namespace))
         .touched_objects()
         .map_ok(|resource| resource.cluster())
         .boxed()

@@ -81,7 +81,7 @@ impl Users<'_> {
         if let Some(message) = self.conflict(resource) {
             return Ok(Verdict::no(NAME_TAKEN, message));
         }
-        let stored = self.stored.get(resource.target()).cloned().unwrap_or_default();
+        let stored = self.stored.get(&resource.target()).cloned().unwrap_or_default();
         let before = stored.user.clone().unwrap_or_default();
         let mut wanted = wanted_user(resource);
         let mut troubles = Vec::new();
@@ -110,8 +110,8 @@ impl Users<'_> {
     }
 
     fn conflict(&self, resource: &KotobaUser) -> Option<String> {
-        let name = resource.target();
-        let stored = self.stored.get(resource.target());
+        let name = &resource.target();
+        let stored = self.stored.get(&resource.target());
         if self.is_in_spec(name) {
             return Some(format!(
                 "spec.access of the cluster has the user {name}: choose another name"
@@ -198,7 +198,7 @@ fn wanted_user(resource: &KotobaUser) -> ManagedUser {
         .as_ref()
         .or(spec.grants.first().map(|grant| &grant.database));
     ManagedUser {
-        name: resource.target().to_owned(),
+        name: resource.target(),
         note: format!("{NOTE}{}", resource.qualified_name()),
         source: String::new(),
         home: home.map(|home| database_name(home).to_owned()),

@@ -62,11 +62,21 @@ impl WatchedResources {
         } else if resource.spec.deletion_policy == DeletionPolicy::Delete && !is_orphaned && !is_protected {
             let deleted = LastSeen::Deleted {
                 uid: resource.uid().unwrap_or_default(),
-                database: resource.target().to_owned(),
+                database: resource.target(),
             };
             seen.insert(resource.name_any(), deleted);
         } else if seen.is_empty() {
             all.remove(&resource.cluster());
+        }
+    }
+
+    /// Forgets the deletions that a watch has seen before it failed. A resource may have come and gone since.
+    pub fn note_failure(&self, scope: Option<&str>) {
+        let mut all = lock(&self.databases);
+        for (cluster, seen) in all.iter_mut() {
+            if scope.is_none_or(|scope| scope == cluster.namespace) {
+                seen.retain(|_, last| matches!(last, LastSeen::Present { .. }));
+            }
         }
     }
 

@@ -44,7 +44,9 @@ use crate::crd::{
     set_conditions,
 };
 use crate::observe::{Catalogue, Observed};
-use crate::plan::{Activity, Plan, Predicate, Step, applied_scale, migration_state, recovery_status, wanted_scale};
+use crate::plan::{
+    Activity, Plan, Predicate, Step, applied_scale, migration_state, recovery_status, size_reached_at, wanted_scale,
+};
 use crate::validate::{Invalid, ValidatedCluster};
 
 /// How often a status is written in which only the time of observation is new. Every write goes to every watcher.
@@ -178,7 +180,8 @@ pub fn derive(
         selector: Some(cluster.name.selector_text()),
         leader: leader(cluster, observed),
         default_image: default_image(cluster, observed),
-        storage_size: cluster.storage_limit.as_ref().map(|_| cluster.storage_size.clone()),
+        storage_size: Some(cluster.storage_size.clone()),
+        storage_size_since: size_reached_at(cluster, observed, &cluster.storage_size).map(Time),
         partitions: view.current().map(partitions),
         scale: Some(match applied.step {
             StepOutcome::Done(Done::Scaled { .. }) => wanted_scale(cluster, observed),

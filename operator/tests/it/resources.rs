@@ -424,17 +424,18 @@ async fn a_user_of_another_namespace_gets_only_what_the_cluster_admits() {
         |database: &str| json!({ "passwordSecret": "login", "grants": [{ "database": database, "role": "Editor" }] });
     world.apply_guest(user("shop"));
     assert_eq!(world.readiness(USERS, "app").await, "False NotAdmitted");
-    assert!(world.managed_user("app").is_none() && world.secret("login").is_empty());
+    assert!(world.managed_user("app@shop").is_none() && world.secret("login").is_empty());
 
     world.edit_spec(|spec| spec["access"]["namespaces"] = json!([{ "name": "shop", "databases": ["shop"] }]));
     assert_eq!(world.readiness(USERS, "app").await, "True Created");
     assert_eq!(world.object("secrets", "login")["metadata"]["namespace"], "shop");
     assert_eq!(world.secret("login")["NEO4J_URI"], "neo4j+s://g.graphs.svc:7687");
+    assert_eq!(world.secret("login")["NEO4J_USERNAME"], "app@shop");
     // A new operator has seen no resource yet.
     world.restart_operator();
     world.pass_over_resources().await;
     assert_eq!(
-        password_of(&world, "app").as_ref(),
+        password_of(&world, "app@shop").as_ref(),
         Some(&world.secret("login")["password"])
     );
 
@@ -442,7 +443,7 @@ async fn a_user_of_another_namespace_gets_only_what_the_cluster_admits() {
     for spec in [user("neo4j"), foreign_account] {
         world.apply_guest(spec);
         assert_eq!(world.readiness(USERS, "app").await, "False NotAdmitted");
-        assert!(world.managed_user("app").is_none());
+        assert!(world.managed_user("app@shop").is_none());
     }
 }
 

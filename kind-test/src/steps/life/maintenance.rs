@@ -122,7 +122,7 @@ pub async fn other_class(trial: &mut Trial) -> Result<()> {
     let database = trial.database().await?;
     tokio::select! {
         moved = resource.wait_for("Ready", "True", MOVE_LIMIT) => drop(moved?),
-        lost = watch_copies(&database) => lost?,
+        lost = watch_copies(&database, 3) => lost?,
     }
     for pod in ["0", "1", "2", "read-a-0"] {
         let fields = "jsonpath={.spec.storageClassName},{.status.capacity.storage}";
@@ -155,8 +155,8 @@ async fn copy_class(trial: &Trial, name: &str) -> Result<()> {
     Ok(())
 }
 
-/// Returns only if a partition has voters in fewer than three zones.
-pub(super) async fn watch_copies(database: &Member) -> Result<()> {
+/// Returns only if a partition has fewer than three voters, or has them in too few zones.
+pub(super) async fn watch_copies(database: &Member, least_zones: usize) -> Result<()> {
     let mut looks = tokio::time::interval(Duration::from_millis(500));
     loop {
         looks.tick().await;
@@ -166,9 +166,10 @@ pub(super) async fn watch_copies(database: &Member) -> Result<()> {
                 .members
                 .iter()
                 .filter(|member| voters(partition).any(|voter| voter == member.id));
+            ensure!(holders.clone().count() >= 3, "partition {} lacks a copy", partition.id);
             let zones = BTreeSet::from_iter(holders.map(|member| &member.zone));
             ensure!(
-                zones.len() == 3,
+                zones.len() >= least_zones,
                 "partition {} has copies only in {zones:?}",
                 partition.id
             );

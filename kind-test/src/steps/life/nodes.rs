@@ -91,7 +91,8 @@ pub async fn marked(trial: &mut Trial) -> Result<()> {
     };
     let outcome = tokio::select! {
         retired = retired => retired,
-        lost = watch_copies(&database) => lost,
+        // The marked node is the only one of its zone.
+        lost = watch_copies(&database, 2) => lost,
     };
     kubectl.run(&format!("taint node {node} {TAINT}-")).await?;
     kubectl.run(&format!("uncordon {node}")).await?;

@@ -36,7 +36,11 @@ async fn settle(world: &mut World) -> KotobaClusterStatus {
 fn assert_stalled(status: &KotobaClusterStatus, words: &[&str]) {
     let said = message(status, ConditionType::Stalled);
     let says_it = words.iter().all(|word| said.contains(word));
-    assert!(is(status, ConditionType::Stalled) && says_it, "{said}");
+    assert!(
+        is(status, ConditionType::Stalled) && says_it,
+        "{:#?}",
+        status.conditions
+    );
 }
 
 /// `expected` is the type, the status and the reason of a condition.

@@ -1,10 +1,10 @@
 //! Volumes that grow by themselves, and edits that would make them too small.
 
-use kotoba_operator::crd::ConditionType::Ready;
+use kotoba_operator::crd::ConditionType::{Ready, Stalled};
 use serde_json::{Value, json};
 
 use super::{assert_condition, assert_stalled, settle, uids};
-use crate::world::{World, is};
+use crate::world::{MAX_PASSES, World, is};
 
 const CLAIMS: &str = "persistentvolumeclaims";
 const GIB: u64 = 1 << 30;
@@ -88,4 +88,30 @@ async fn removing_the_name_of_the_default_class_moves_no_member() {
     world.edit_spec(|spec| spec["storage"] = json!({}));
     assert!(is(&settle(&mut world).await, Ready));
     assert_eq!(uids(&world, CLAIMS), claims);
+}
+
+#[tokio::test]
+async fn volumes_grow_only_once_while_a_member_waits_for_its_lost_disk() {
+    let mut world = with_storage(json!({ "size": "10Gi", "maxSize": "200Gi" })).await;
+    world.delete_claim("g-1");
+    world.delete_pod("g-1");
+    assert_condition(&settle(&mut world).await, "VolumesHealthy False LostVolume", &[]);
+    world.let_time_pass(60);
+    world.database.state().data_and_room_bytes = (8 * GIB, 2 * GIB);
+    settle(&mut world).await;
+    assert_eq!(sizes(&world), ["15360Mi"; 3]);
+}
+
+#[tokio::test]
+async fn a_refused_size_stays_refused_when_the_stateful_set_is_created_again() {
+    let mut world = with_storage(json!({ "size": "20Gi" })).await;
+    world.database.state().data_and_room_bytes = (6 * GIB, 14 * GIB);
+    world.edit_spec(|spec| spec["storage"] = json!({ "size": "10Gi", "storageClassName": "fast" }));
+    for _ in 0..MAX_PASSES {
+        if is(&settle(&mut world).await, Stalled) {
+            break;
+        }
+    }
+    assert_stalled(&world.status(), &["spec.storage.forceShrink"]);
+    assert_eq!(sizes(&world), ["20Gi"; 3]);
 }

@@ -90,6 +90,26 @@ fn a_removed_member_closes_its_bolt_connections() {
     });
 }
 
+#[test]
+fn a_request_under_way_does_not_wait_for_a_disk_that_hangs() {
+    simulate(async {
+        let cluster = found(3, 2).await;
+        let clients = Arc::<Clients>::default();
+        let list_ids = clients.create_graph(&cluster).await;
+        clients.keep_busy(PATIENCE);
+        let _running_clients = clients.start(&cluster, &list_ids);
+        let member = rand::random_range(1..=3);
+        let mut session = Session::at(&Arc::default(), cluster.bolt(member));
+        session.run("RETURN 1", 0.into()).unwrap();
+
+        cluster.machine(member).hang_disk();
+        let began = elapsed();
+        let failure = session.run("CALL apoc.util.sleep($n)", 25_000.into()).unwrap_err();
+        assert!(failure.message.contains("its disk hangs"), "{failure:?}");
+        assert!(elapsed() - began < Duration::from_secs(10));
+    });
+}
+
 async fn remove(cluster: &Cluster, member: u64, through: u64) {
     let client = cluster.client_of(through);
     until("an accepted drain", || client.leave_cluster(member)).await;

@@ -231,11 +231,21 @@ impl Peer {
         self.out.begin_request();
         let is_committing = self.session.as_ref().map(Session::is_committing).unwrap_or_default();
         let outcome = {
+            let (given_up, may_give_up) = (self.leaving.ends_request(), !self.serves_weak_reads);
             let handling = pin!(self.handle(received));
-            match is_logged_in {
-                true => interruptible(handling, inbox.interrupted(), &is_committing).await,
-                false => Some(handling.await),
+            if is_logged_in {
+                tokio::select! {
+                    biased;
+                    outcome = interruptible(handling, inbox.interrupted(), &is_committing) => Ok(outcome),
+                    cause = given_up, if may_give_up => Err(cause),
+                }
+            } else {
+                Ok(Some(handling.await))
             }
+        };
+        let outcome = match outcome {
+            Ok(outcome) => outcome,
+            Err(cause) => return self.give_up(&cause),
         };
         match outcome.unwrap_or_else(|| {
             Err(Failure::new(
@@ -253,6 +263,16 @@ impl Peer {
         }
         if self.session.as_ref().is_none_or(Session::has_no_result) {
             self.grants.clear();
+        }
+    }
+
+    /// Only a connection that closes without an answer tells a driver that the outcome of its commit is unknown.
+    fn give_up(&mut self, cause: &Failure) {
+        let is_committing = self.session.as_ref().map(Session::is_committing);
+        if is_committing.is_some_and(|flag| flag.load(Ordering::Relaxed)) {
+            self.reset(State::Closed);
+        } else {
+            self.fail(cause, State::Dismissed);
         }
     }
 

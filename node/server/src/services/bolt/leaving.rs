@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use kotoba_gateway::cypher::{Failure, code};
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep_until};
+use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 use crate::member::Process;
@@ -17,6 +17,9 @@ use crate::member::fitness::Impairment;
 const STOPPING: &str = "this member is shutting down";
 /// Transactions that are open when the member stops get this long to end.
 pub const TRANSACTIONS_END_WITHIN: Duration = Duration::from_secs(5);
+
+/// A request that is under way gets this long to end, after the member has found that its disk hangs.
+const STALLED_REQUESTS_END_WITHIN: Duration = Duration::from_secs(2);
 
 /// A machine that hangs or is cut off closes no connection, so its drivers turn to another member only after this time. Some
 /// drivers also apply the limit to sending a message, so a shorter one would fail large parameters on a slow link.
@@ -76,6 +79,21 @@ impl Leaving {
     pub async fn ends_transaction(&self) {
         self.stop.cancelled().await;
         sleep_until(*self.stopped_at.get_or_init(Instant::now) + TRANSACTIONS_END_WITHIN).await;
+    }
+
+    /// Returns a future that completes when a request should be given up, because it may be waiting for a disk that hangs.
+    pub fn ends_request(&self) -> impl Future<Output = Failure> + use<> {
+        let mut refusal = self.refusal.clone();
+        let is_stalled = |refusal: &Option<Impairment>| *refusal == Some(Impairment::StalledDisk);
+        async move {
+            while refusal.wait_for(is_stalled).await.is_ok() {
+                sleep(STALLED_REQUESTS_END_WITHIN).await;
+                if is_stalled(&refusal.borrow()) {
+                    return Failure::new(code::UNAVAILABLE, Impairment::StalledDisk.refusal());
+                }
+            }
+            std::future::pending().await
+        }
     }
 
     /// Refuses a new transaction if the member stops or cannot work.

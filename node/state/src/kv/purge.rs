@@ -56,6 +56,10 @@ impl Page {
 
 /// Returns the slot of the first key that a purge would remove, once the floors allow it.
 pub fn first_slot_to_purge(store: &dyn Read, purge: &Purge) -> Result<Option<u16>, StoreError> {
+    // A leader that found something would raise the floors, which must stand still during a split.
+    if is_in_split(store)? {
+        return Ok(None);
+    }
     next_page(store, purge, 1).map(|(_, slot)| slot)
 }
 

@@ -146,8 +146,10 @@ impl Events {
             let clients = self.clients.clone();
             let collection = self.cluster.host(member).spawn(async move {
                 let mut effect = None;
-                for (_, local) in running.partitions.all() {
-                    if !local.group.leadership().leading {
+                for (partition, local) in running.partitions.all() {
+                    // No leader raises the floors of a child that is not open yet.
+                    let is_open = running.catalogue.get().layout().all().contains(&partition);
+                    if !local.group.leadership().leading || !is_open {
                         continue;
                     }
                     // These entries bypass the leader's gate, so they can undo an Eventual write.

@@ -90,3 +90,15 @@ fn a_key_stays_if_it_has_an_intent_or_a_version_above_the_floor() {
         [KEPT[0], DROPPED[0], DROPPED[0], DROPPED[1], KEPT[1]]
     );
 }
+
+#[test]
+fn a_child_that_is_not_open_asks_for_no_purge() {
+    let mut child = filled();
+    child.apply(Command::Receive(SplitPage {
+        to: key("z"),
+        ..SplitPage::default()
+    }));
+    assert_eq!(first_slot_to_purge(&child.store, &purge_at(12, 1)).unwrap(), None);
+    child.apply(Command::Open(Inheritance::default()));
+    assert_eq!(first_slot_to_purge(&child.store, &purge_at(12, 1)).unwrap(), Some(1));
+}

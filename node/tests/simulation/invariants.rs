@@ -12,7 +12,7 @@ use kotoba_state::kv::{closed_ts, digest, has_intents, record_floor, version_flo
 
 const CHECK_EVERY: Duration = Duration::from_millis(100);
 
-/// The leader of each term of each group, and the time at which it was first seen.
+/// The leader that has committed the entries of each term of each group, and the time at which it was first seen.
 static LEADERS: Mutex<BTreeMap<(GroupId, u64), (ReplicaId, Duration)>> = Mutex::new(BTreeMap::new());
 /// The state of each partition after each entry, as far as any replica was seen in it.
 static STATES: Mutex<BTreeMap<(GroupId, u64), State>> = Mutex::new(BTreeMap::new());
@@ -71,13 +71,17 @@ fn check_replica(group: &Group, before: &mut Progress) {
         seen.applied >= before.applied,
         "the applied index has fallen from {before:?}: {seen:?}"
     );
-    if let Some(leader) = seen.leader {
+    // In openraft, a candidate with a higher id can replace a leader within its term, but only before that has committed an entry.
+    if let Some((term, leader)) = group.last_applied_leader() {
         let (known, _) = *LEADERS
             .lock()
             .unwrap()
-            .entry((seen.group, seen.term))
+            .entry((seen.group, term))
             .or_insert((leader, elapsed()));
-        assert_eq!(leader, known, "a term has two leaders: {seen:?}");
+        assert_eq!(
+            leader, known,
+            "two leaders have committed entries in one term: {seen:?}"
+        );
     }
     if seen.group != GroupId::Meta && seen.applied > before.applied {
         check_state(group);

@@ -87,6 +87,13 @@ impl Group {
         self.inner.log.first_unsynced().is_some_and(|index| index < state_end)
     }
 
+    /// Returns the term of the last applied entry, and the leader that appended it.
+    pub fn last_applied_leader(&self) -> Option<(u64, ReplicaId)> {
+        let applied = self.inner.raft.metrics().borrow_watched().last_applied?;
+        let leader = applied.committed_leader_id();
+        Some((leader.term, leader.node_id))
+    }
+
     /// Returns the index of the first entry that is not on this member's disk yet.
     pub fn first_unsynced_index(&self) -> Option<u64> {
         self.inner.log.first_unsynced()

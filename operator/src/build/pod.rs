@@ -52,7 +52,7 @@ pub(super) struct PodGroup {
     pub regions: Vec<String>,
     /// The Service whose clients are sent the addresses of the members.
     pub inside_service: Option<String>,
-    pub readiness_path: &'static str,
+    pub readiness_probe: Probe,
 }
 
 impl PodGroup {
@@ -78,7 +78,11 @@ impl PodGroup {
                 match_expressions: (!uncounted_slots.is_empty()).then(|| vec![counted]),
                 ..selector(cluster)
             },
-            readiness_path: "/readyz?in-sync",
+            // A pod that hangs must have left the Service when its drivers give up on it, which they do after 6 s.
+            readiness_probe: Probe {
+                timeout_seconds: Some(2),
+                ..probe("/readyz?in-sync", 2, 2)
+            },
             peer_service: cluster.name.peer_service(),
             inside_service: (covers_pods || !regions.is_empty()).then(|| cluster.name.name.clone()),
             regions,
@@ -164,11 +168,7 @@ fn container(cluster: &ValidatedCluster, group: &PodGroup, recipe: &Recipe) -> C
         // Ten minutes: a member with much state recovers it before it serves /livez.
         startup_probe: Some(probe("/livez", 5, 120)),
         liveness_probe: Some(probe("/livez", 10, 6)),
-        // A pod that hangs must have left the Service when its drivers give up on it, which they do after 6 s.
-        readiness_probe: Some(Probe {
-            timeout_seconds: Some(2),
-            ..probe(group.readiness_path, 2, 2)
-        }),
+        readiness_probe: Some(group.readiness_probe.clone()),
         volume_mounts: Some(vec![
             mount(DATA_VOLUME, DATA_DIRECTORY, false),
             mount(CONFIG_VOLUME, CONFIG_DIRECTORY, true),
@@ -332,7 +332,7 @@ fn apart_on_hosts(group: &PodGroup) -> Affinity {
     }
 }
 
-fn probe(path: &str, period_s: i32, failure_threshold: i32) -> Probe {
+pub(super) fn probe(path: &str, period_s: i32, failure_threshold: i32) -> Probe {
     Probe {
         http_get: Some(HTTPGetAction {
             path: Some(path.to_owned()),

@@ -190,7 +190,8 @@ fn pod_group(cluster: &ValidatedCluster, group: &ReadGroup) -> PodGroup {
         selector: matching(selector(cluster, group)),
         peer_service: cluster.name.read_peer_service(),
         regions: Vec::from_iter(group.region.clone()),
-        readiness_path: "/readyz",
+        // Kubernetes restarts these pods whenever their template changes, so a newer operator must keep this probe.
+        readiness_probe: pod::probe("/readyz", 5, 2),
         inside_service: Some(group.object_name.clone()),
     }
 }

@@ -215,3 +215,11 @@ async fn a_group_moves_to_another_class_one_pod_at_a_time() {
     }
     assert!(is(&world.status(), ReadReplicasReady));
 }
+
+/// Kubernetes restarts the read replicas when this template changes, and an upgrade of the operator must restart no pod.
+#[tokio::test]
+async fn the_pod_template_stays_as_it_is() {
+    let world = with_tokyo(1).await;
+    let template = &world.object("statefulsets", "g-read-tokyo")["spec"]["template"];
+    insta::assert_snapshot!("read_replica_pod", serde_yaml_ng::to_string(template).unwrap());
+}

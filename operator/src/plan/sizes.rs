@@ -7,7 +7,7 @@ use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use super::departure::gib;
 use super::{founding, sure_catalogue};
 use crate::crd::Health;
-use crate::observe::{Catalogue, Claim, Observed};
+use crate::observe::{Catalogue, Claim, Member, Observed};
 use crate::validate::{ReadGroup, ValidatedCluster, quantity};
 
 /// A volume grows when less than this share of it is left.
@@ -124,10 +124,15 @@ fn hold_back_shrink(cluster: &mut ValidatedCluster, observed: &Observed) {
                 }
             ));
         }
-        None if !members.is_empty() && members.iter().all(|member| member.health == Health::Alive) => return,
+        None if fullest.is_some_and(|fullest| members.iter().all(|member| has_reported(member, fullest))) => return,
         None => {}
     }
     cluster.storage_size.clone_from(present);
+}
+
+/// A member that has not answered just now has a size of 0. So have all members of a release that reports no sizes.
+fn has_reported(member: &Member, fullest: &Member) -> bool {
+    member.health == Health::Alive && (member.data_bytes > 0 || member.replicas == 0 || fullest.data_bytes == 0)
 }
 
 fn bytes(size: &str) -> f64 {

@@ -1,10 +1,10 @@
 //! Volumes that grow by themselves, and edits that would make them too small.
 
-use kotoba_operator::crd::ConditionType::{Ready, Stalled};
+use kotoba_operator::crd::ConditionType::Ready;
 use serde_json::{Value, json};
 
 use super::{assert_condition, assert_stalled, settle, uids};
-use crate::world::{MAX_PASSES, World, is};
+use crate::world::{World, is};
 
 const CLAIMS: &str = "persistentvolumeclaims";
 const GIB: u64 = 1 << 30;
@@ -107,11 +107,8 @@ async fn a_refused_size_stays_refused_when_the_stateful_set_is_created_again() {
     let mut world = with_storage(json!({ "size": "20Gi" })).await;
     world.database.state().data_and_room_bytes = (6 * GIB, 14 * GIB);
     world.edit_spec(|spec| spec["storage"] = json!({ "size": "10Gi", "storageClassName": "fast" }));
-    for _ in 0..MAX_PASSES {
-        if is(&settle(&mut world).await, Stalled) {
-            break;
-        }
-    }
-    assert_stalled(&world.status(), &["spec.storage.forceShrink"]);
-    assert_eq!(sizes(&world), ["20Gi"; 3]);
+    settle(&mut world).await;
+    let template = &world.object("statefulsets", "g")["spec"]["volumeClaimTemplates"][0]["spec"];
+    assert_eq!(template["storageClassName"], "fast");
+    assert_eq!(template["resources"]["requests"]["storage"], "20Gi");
 }

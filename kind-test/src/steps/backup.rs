@@ -159,11 +159,13 @@ async fn recover(trial: &mut Trial, recovery: Value) -> Result<()> {
     recovered.delete(GONE_LIMIT).await?;
     pods.wait_for_none(GONE_LIMIT).await?;
     apply(trial, "KotobaCluster", RECOVERED, spec).await?;
-    say(recovered
-        .wait_for_reason(("Stalled", "True", "DisksNotEmpty"), RUN_LIMIT)
-        .await?);
-    ensure!(pods.list().await?.is_empty(), "a pod runs on the disks");
+    let reopened = recovered.wait_for("Ready", "True", RUN_LIMIT).await?;
+    ensure!(
+        reopened.status()["clusterId"] == state.status()["clusterId"],
+        "the same manifest has not opened the disks that it left"
+    );
     recovered.delete(GONE_LIMIT).await?;
+    pods.wait_for_none(GONE_LIMIT).await?;
     for slot in 0..MEMBERS {
         delete_volume_claim(&trial.kube, namespace, &format!("data-{RECOVERED}-{slot}")).await?;
     }

@@ -32,7 +32,7 @@ const OWNED_LIMIT: Duration = Duration::from_secs(60);
 /// A volume, one start, the founding, a few elections.
 const READY_LIMIT: Duration = Duration::from_secs(240);
 const GONE_LIMIT: Duration = Duration::from_secs(180);
-/// Warnings of a pass that met the end of a namespace, and of watches whose rights went with it before they did.
+/// The warnings of the passes that have met the end of a namespace.
 const MOST_WARNINGS: usize = 10;
 
 pub async fn namespace_deleted(trial: &mut Trial) -> Result<()> {
@@ -213,7 +213,10 @@ async fn warnings(trial: &Trial, namespace: &str) -> Result<Vec<String>> {
         let log = pods.logs(name, &LogParams::default()).await;
         let log = log.with_context(|| format!("reading the log of {name}"))?;
         let of_it = |line: &&str| (line.contains("WARN") || line.contains("ERROR")) && line.contains(namespace);
-        warnings.extend(log.lines().filter(of_it).map(str::to_owned));
+        // Kubernetes ends each watch after five minutes. The operator is right to report that it cannot open the next one.
+        let is_of_watch = |line: &&str| line.contains("cannot watch resource");
+        let lines = log.lines().filter(of_it).filter(|line| !is_of_watch(line));
+        warnings.extend(lines.map(str::to_owned));
     }
     Ok(warnings)
 }

@@ -131,7 +131,7 @@ async fn guest_keeps_its_password(trial: &mut Trial, namespace: &'static str) ->
     let ca = crate::steps::secure::ca(trial).await?;
     trial.credentials = kotoba_proto::Credentials::default()
         .with_tls(Some(&ca), None)?
-        .with_password(&format!("guest@{namespace}"), &password);
+        .with_password(format!("guest@{namespace}"), &password);
     // The certificate of the members names localhost, but no address of the Service.
     trial.forward().await?;
     write_and_verify(trial).await?;

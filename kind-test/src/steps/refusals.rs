@@ -33,7 +33,7 @@ pub async fn refused(trial: &mut Trial) -> Result<()> {
 /// Of a cluster that is there.
 async fn edits(resource: &Resource) -> Result<()> {
     let cases = [
-        (json!({"replicas": 0}), "greater than or equal to 1"),
+        (json!({"replicas": -1}), "greater than or equal to 0"),
         (json!({"replicas": 101}), "less than or equal to 100"),
         (json!({"storage": {"size": "large"}}), "must be a quantity above zero"),
         (

@@ -3,9 +3,9 @@
 //! A member reports a lag of its own copies in its readiness probe, which works without the operator. The operator adds what a
 //! member cannot report: that it is cut off from the others, or that it runs a release without that probe.
 
-use super::{SAFE_COPIES, Step, known_slots};
+use super::{Step, known_slots};
 use crate::observe::Observed;
-use crate::validate::ValidatedCluster;
+use crate::validate::{SAFE_COPIES, ValidatedCluster};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Budget {

@@ -53,7 +53,7 @@ pub use occupant::{Occupant, occupant};
 pub use places::{Places, seen_in};
 pub use read_replicas::{ReadReplicaChange, ReadReplicaPlan};
 pub use recovery::{RestoreJob, recovery_status};
-pub use scale::{SAFE_COPIES, applied_scale, wanted_scale};
+pub use scale::{applied_scale, wanted_scale};
 pub use sizes::{needs_room, settle, size_reached_at};
 pub use storage::MoveMark;
 pub use volumes::{ClaimGrowth, to_be_moved};

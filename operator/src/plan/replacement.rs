@@ -6,13 +6,11 @@
 
 use k8s_openapi::jiff::SignedDuration;
 
-use super::{
-    Activity, ClaimStep, Next, Occupant, Places, Predicate, SAFE_COPIES, Step, departure, growth, occupant, seen_in,
-};
+use super::{Activity, ClaimStep, Next, Occupant, Places, Predicate, Step, departure, growth, occupant, seen_in};
 use crate::crd::{Health, MemberState, ReplacementMode};
 use crate::names::REPLACE_ANNOTATION;
 use crate::observe::{Catalogue, Member, Observed};
-use crate::validate::ValidatedCluster;
+use crate::validate::{SAFE_COPIES, ValidatedCluster};
 
 /// What the first replacement that is asked for wants next; none where none is.
 pub(super) fn next(

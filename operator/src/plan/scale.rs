@@ -9,10 +9,8 @@ use super::volumes::to_be_moved;
 use super::{Activity, Next, Number, Predicate, ScaleStep, Step};
 use crate::crd::{AppliedScale, Health, MemberState};
 use crate::observe::{Catalogue, Observed};
-use crate::validate::ValidatedCluster;
+use crate::validate::{SAFE_COPIES, ValidatedCluster};
 
-/// The lowest replication factor that survives the loss of a member. An automatic factor rises to it.
-pub const SAFE_COPIES: u32 = 3;
 /// A small cluster has so many partitions if their number is neither named nor automatic.
 const FIXED_PARTITIONS: u32 = 16;
 /// An automatic number of partitions rises to this when a fourth member joins.

@@ -4,7 +4,7 @@ use super::View;
 use super::conditions::listing;
 use super::verdict::Verdict;
 use crate::observe::Catalogue;
-use crate::plan::SAFE_COPIES;
+use crate::validate::SAFE_COPIES;
 
 /// The reason of `QuorumAtRisk` where nothing has failed, and the cluster has too few copies by its own choice or for now.
 pub const TOO_FEW_COPIES: &str = "TooFewCopies";

@@ -6,7 +6,8 @@ use super::View;
 use super::conditions::listing;
 use super::verdict::Verdict;
 use crate::observe::{Catalogue, Host};
-use crate::plan::{Places, SAFE_COPIES};
+use crate::plan::Places;
+use crate::validate::SAFE_COPIES;
 
 /// The reason of `QuorumAtRisk` where nothing has failed, and one Kubernetes node holds too many copies.
 pub const SHARED_NODE: &str = "SharedNode";

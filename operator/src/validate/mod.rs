@@ -31,6 +31,8 @@ const MAX_NAME_LENGTH: usize = 40;
 const MAX_REPLICAS: u32 = 100;
 /// The processor time that a member asks for where the spec neither asks nor limits.
 const DEFAULT_CPU: &str = "100m";
+/// The lowest replication factor that survives the loss of a member. An automatic factor rises to it.
+pub const SAFE_COPIES: u32 = 3;
 /// The memory that a member plans with if it has no limit, in MiB.
 pub const PLANNED_MEMORY_MIB: i64 = 2048;
 /// The memory that it needs beside its caches, in MiB.

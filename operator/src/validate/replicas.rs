@@ -2,9 +2,9 @@
 
 use kube::ResourceExt;
 
+use super::SAFE_COPIES;
 use super::{Invalid, MAX_REPLICAS};
 use crate::crd::{KotobaCluster, MemberState};
-use crate::plan::SAFE_COPIES;
 
 /// Parts of the names under which autoscalers write. A HorizontalPodAutoscaler writes under the name of the program that runs it.
 const AUTOSCALERS: [&str; 6] = [

@@ -2181,7 +2181,7 @@ spec:
                 x-kubernetes-validations:
                 - message: storage.size must be a quantity above zero, for example 20Gi
                   rule: isQuantity(self.size) && quantity(self.size).isGreaterThan(quantity('0'))
-                - message: storage.maxSize must be a quantity of at least storage.size
+                - message: storage.maxSize must be a quantity such as 200Gi, and at least storage.size
                   rule: '!has(self.maxSize) || (isQuantity(self.maxSize) && isQuantity(self.size) && quantity(self.maxSize).compareTo(quantity(self.size)) >= 0)'
                 - message: 'storage.claimTemplate is fixed when the cluster is made: edit the claims themselves'
                   rule: has(self.claimTemplate) == has(oldSelf.claimTemplate) && (!has(self.claimTemplate) || self.claimTemplate == oldSelf.claimTemplate)

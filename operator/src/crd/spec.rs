@@ -348,7 +348,7 @@ impl PullPolicy {
     validation = Rule::new("isQuantity(self.size) && quantity(self.size).isGreaterThan(quantity('0'))")
         .message("storage.size must be a quantity above zero, for example 20Gi"),
     validation = Rule::new("!has(self.maxSize) || (isQuantity(self.maxSize) && isQuantity(self.size) && quantity(self.maxSize).compareTo(quantity(self.size)) >= 0)")
-        .message("storage.maxSize must be a quantity of at least storage.size"),
+        .message("storage.maxSize must be a quantity such as 200Gi, and at least storage.size"),
     validation = Rule::new("has(self.claimTemplate) == has(oldSelf.claimTemplate) && (!has(self.claimTemplate) || self.claimTemplate == oldSelf.claimTemplate)")
         .message("storage.claimTemplate is fixed when the cluster is made: edit the claims themselves")
 )]

@@ -8,7 +8,7 @@ use crate::crd::KotobaUser;
 use crate::status::Verdict;
 use crate::validate::ValidatedCluster;
 
-const NOT_ADMITTED: &str = "NotAdmitted";
+pub(super) const NOT_ADMITTED: &str = "NotAdmitted";
 /// The database refuses longer names of users.
 const MAX_NAME_LENGTH: usize = 63;
 

@@ -114,6 +114,7 @@ async fn report_unreadable(name: &ClusterName, context: &Context, error: Error) 
     let Some(cause) = refusal(&error) else {
         return Err(error);
     };
+    let cause = format!("check spec.clusterNamespace, and that the operator watches that namespace: {cause}");
     let guests = list_resources::<KotobaUser>(&context.client, name, &context.watched.guest_namespaces(name)).await?;
     let mut progress = Progress::new(Outlook::Stalled);
     for user in guests.living() {

@@ -2,6 +2,7 @@
 
 use kube::ResourceExt;
 
+use super::guests::NOT_ADMITTED;
 use super::kinds::Managed;
 use super::{NAME_TAKEN, Progress};
 use crate::apply::write_status_of;
@@ -11,7 +12,8 @@ use crate::reconcile::{Context, Error, now, publish, still_leading};
 use crate::status::{Notice, Outlook, REFUSED, Severity, Verdict};
 
 /// With these reasons, only a person can make a resource ready.
-const LASTING_REASONS: [&str; 6] = [
+const LASTING_REASONS: [&str; 7] = [
+    NOT_ADMITTED,
     "Dropped",
     NAME_TAKEN,
     "SecretUnusable",

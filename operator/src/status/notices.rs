@@ -300,7 +300,8 @@ fn copies_lowered(before: &KotobaClusterStatus, after: &KotobaClusterStatus) -> 
     (present < former).then(|| Notice {
         severity: Severity::Warning,
         reason: "CopiesLowered",
-        note: format!("the number of copies of each partition has fallen from {former} to {present}"),
+        // A repeated event keeps its first text, so the text must stay true if the number falls again.
+        note: format!("the number of copies of each partition has fallen below {former}"),
     })
 }
 

@@ -424,6 +424,7 @@ async fn a_user_of_another_namespace_gets_only_what_the_cluster_admits() {
         |database: &str| json!({ "passwordSecret": "login", "grants": [{ "database": database, "role": "Editor" }] });
     world.apply_guest(user("shop"));
     assert_eq!(world.readiness(USERS, "app").await, "False NotAdmitted");
+    assert!(world.is_stalled(USERS, "app"));
     assert!(world.managed_user("app@shop").is_none() && world.secret("login").is_empty());
 
     world.edit_spec(|spec| spec["access"]["namespaces"] = json!([{ "name": "shop", "databases": ["shop"] }]));

@@ -10,7 +10,7 @@ mod indexes;
 mod local;
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -54,6 +54,8 @@ pub struct Router {
     pub under_way: Arc<ActiveTransactions>,
     /// What readers of this member find.
     pub damage: Damage,
+    /// Set while this member steps aside because its disk hangs.
+    pub is_stalled: AtomicBool,
     leaders: Mutex<BTreeMap<PartitionId, MemberId>>,
     turn: AtomicUsize,
     sent: AtomicU64,
@@ -80,6 +82,7 @@ impl Router {
             groups,
             under_way: Arc::default(),
             damage: Damage::default(),
+            is_stalled: AtomicBool::new(false),
             leaders: Mutex::default(),
             turn: AtomicUsize::new(0),
             sent: AtomicU64::new(0),
@@ -274,6 +277,13 @@ impl Partitions for Router {
 
     /// One message to each member, for all that it leads; whatever cannot go together is asked for by itself, at the same time.
     async fn call_all(&self, requests: Vec<(PartitionId, Request)>) -> Vec<Result<Reply, CallError>> {
+        // A transaction that waits for a hanging disk must not keep its locks, for which those of other members wait.
+        if let Some((_, Request::RenewLocks(_))) = requests.first()
+            && self.is_stalled.load(Ordering::Relaxed)
+        {
+            let refusal = |_| Err(CallError::Unavailable("the disk of this member hangs".to_owned()));
+            return requests.iter().map(refusal).collect();
+        }
         let (batches, others) = self.batches(requests);
         let together = join_all(batches.into_iter().map(|batch| self.call_batch(batch)));
         let (together, others) = tokio::join!(together, self.call_each(others));

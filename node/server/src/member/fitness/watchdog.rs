@@ -185,6 +185,8 @@ async fn probe_contact(running: &MemberRuntime) {
 async fn hand_over_leaders(process: &Process, running: &MemberRuntime) {
     loop {
         sleep(LOOK_EVERY).await;
+        let is_stalled = process.fitness.refusal() == Some(Impairment::StalledDisk);
+        running.router.is_stalled.store(is_stalled, Ordering::Relaxed);
         if process.fitness.impairment() == Some(Impairment::StalledDisk) {
             let groups = running.groups.list();
             join_all(groups.iter().map(|group| hand_over(group, running))).await;

@@ -2,6 +2,7 @@
 
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use futures::FutureExt;
@@ -27,6 +28,8 @@ const SHUTDOWN_WITHIN: Duration = Duration::from_secs(2);
 /// A stop leaves out the last checkpoints if a sync has hung for this long. The log has all that was acknowledged.
 const HUNG_AFTER: Duration = Duration::from_secs(5);
 const LOOK_AT_DISK_EVERY: Duration = Duration::from_millis(250);
+/// A pod's address disappears with its process. A driver that dials it then waits for a timeout, while a refusal sends it on at once.
+const REFUSE_DRIVERS_FOR: Duration = Duration::from_secs(10);
 
 /// Runs one member until a signal, or until its disk fails.
 pub async fn serve(config: Config) -> anyhow::Result<()> {
@@ -152,6 +155,10 @@ impl Member {
                 () = running.groups.shutdown() => {}
                 () = disk_hangs(&running.groups) => warn!("the disk hangs, so the stores are not closed"),
             }
+        }
+        if self.process.has_inside_drivers.load(Ordering::Relaxed) {
+            info!("connections are refused until the drivers' routing tables have expired");
+            tokio::time::sleep(REFUSE_DRIVERS_FOR).await;
         }
         info!("stopped");
     }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use kotoba_harness::bolt::{Bolt, CLOSED};
+use kotoba_harness::bolt::{Bolt, CLOSED, map};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::command::outcome_of;
 use kotoba_harness::simulation::simulate;
@@ -107,6 +107,23 @@ fn a_request_under_way_does_not_wait_for_a_disk_that_hangs() {
         let failure = session.run("CALL apoc.util.sleep($n)", 25_000.into()).unwrap_err();
         assert!(failure.message.contains("its disk hangs"), "{failure:?}");
         assert!(elapsed() - began < Duration::from_secs(10));
+    });
+}
+
+#[test]
+fn a_member_outlasts_the_routing_tables_of_drivers_that_came_by_an_inside_name() {
+    simulate(async {
+        let mut cluster = found(3, 1).await;
+        cluster.options(2).inside_names = vec!["graph".to_owned()];
+        for (dialled, stays) in [("graph:7687", false), ("elsewhere:7687", false), ("graph:7687", true)] {
+            let hello = map([("routing", map([("address", dialled.into())]))]);
+            drop(Bolt::try_connect(cluster.bolt(2), hello).unwrap());
+            let began = elapsed();
+            cluster.stop(2).await;
+            // The first process had no inside name yet.
+            assert_eq!(elapsed() - began >= Duration::from_secs(10), stays, "{dialled}");
+            cluster.start(2).await;
+        }
     });
 }
 

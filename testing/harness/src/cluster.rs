@@ -53,6 +53,7 @@ pub struct StartOptions {
     pub is_read_replica: bool,
     pub peers: Vec<String>,
     pub algorithm_memory_bytes: Option<usize>,
+    pub inside_names: Vec<String>,
 }
 
 /// Members by their numbers, which are their member ids too: the founders come first, the others join in order.
@@ -177,6 +178,7 @@ impl Cluster {
             .pace
             .config(&place.data_dir, &format!("member-{number}"), place.zone, &self.links);
         Config {
+            inside_names: place.options.inside_names.clone(),
             algorithm_memory_bytes: place
                 .options
                 .algorithm_memory_bytes

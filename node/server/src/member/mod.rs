@@ -28,6 +28,7 @@ mod upgrade;
 mod zone;
 
 use std::path::PathBuf;
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Instant;
 
@@ -110,6 +111,8 @@ pub struct Process {
     pub clients_cancel: CancellationToken,
     /// Open transactions count their remaining time from here.
     pub clients_cancelled_at: Arc<OnceLock<tokio::time::Instant>>,
+    /// Set once a routing driver has connected that was given one of the inside names.
+    pub has_inside_drivers: AtomicBool,
     identity: Mutex<Identity>,
     /// Closed until the member may take part in its cluster.
     pub gate: Arc<Gate>,
@@ -158,6 +161,7 @@ impl Process {
             member_cancel: cancel.child_token(),
             clients_cancel: cancel.child_token(),
             clients_cancelled_at: Arc::default(),
+            has_inside_drivers: AtomicBool::new(false),
             cancel,
             identity: Mutex::new(identity),
             marks: Arc::new(Mutex::new(marks)),

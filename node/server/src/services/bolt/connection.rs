@@ -231,13 +231,13 @@ impl Peer {
         self.out.begin_request();
         let is_committing = self.session.as_ref().map(Session::is_committing).unwrap_or_default();
         let outcome = {
-            let (given_up, may_give_up) = (self.leaving.ends_request(), !self.serves_weak_reads);
+            let given_up = self.leaving.ends_request();
             let handling = pin!(self.handle(received));
             if is_logged_in {
                 tokio::select! {
                     biased;
                     outcome = interruptible(handling, inbox.interrupted(), &is_committing) => Ok(outcome),
-                    cause = given_up, if may_give_up => Err(cause),
+                    cause = given_up => Err(cause),
                 }
             } else {
                 Ok(Some(handling.await))
@@ -423,6 +423,10 @@ impl Peer {
         self.needs_neo4j_5 = metadata::text(extra, "user_agent").is_some_and(kotoba_gateway::needs_neo4j_5);
         if let Some(Value::Map(context)) = extra.get("routing") {
             self.consistency = Choice::of_address(context)?;
+            let dialled = metadata::text(context, "address");
+            if dialled.is_some_and(|dialled| route::is_inside_name(dialled, &self.process.config)) {
+                self.process.has_inside_drivers.store(true, Ordering::Relaxed);
+            }
         }
         let id = self.client.connection_name();
         let receive_timeout_s = leaving::receive_timeout(&self.process).as_secs().cast_signed();

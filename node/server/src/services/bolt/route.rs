@@ -174,6 +174,12 @@ fn member_behind<'a>(dialled: &str, catalogue: &'a Catalogue) -> Option<&'a Memb
     catalogue.members.get(id)
 }
 
+/// Returns whether an address has one of this member's inside names.
+pub fn is_inside_name(dialled: &str, own: &Config) -> bool {
+    let mut names = own.inside_names.iter();
+    names.any(|name| name.eq_ignore_ascii_case(host_of(dialled)))
+}
+
 fn host_of(address: &str) -> &str {
     address.rsplit_once(':').map_or(address, |(host, _)| host)
 }

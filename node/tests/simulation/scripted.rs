@@ -105,7 +105,7 @@ fn a_request_under_way_does_not_wait_for_a_disk_that_hangs() {
         cluster.machine(member).hang_disk();
         let began = elapsed();
         let failure = session.run("CALL apoc.util.sleep($n)", 25_000.into()).unwrap_err();
-        assert!(failure.message.contains("its disk hangs"), "{failure:?}");
+        assert_eq!(failure.code, CLOSED);
         assert!(elapsed() - began < Duration::from_secs(10));
     });
 }

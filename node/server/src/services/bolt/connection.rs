@@ -236,16 +236,16 @@ impl Peer {
             if is_logged_in {
                 tokio::select! {
                     biased;
-                    outcome = interruptible(handling, inbox.interrupted(), &is_committing) => Ok(outcome),
-                    cause = given_up => Err(cause),
+                    outcome = interruptible(handling, inbox.interrupted(), &is_committing) => Some(outcome),
+                    () = given_up => None,
                 }
             } else {
-                Ok(Some(handling.await))
+                Some(Some(handling.await))
             }
         };
-        let outcome = match outcome {
-            Ok(outcome) => outcome,
-            Err(cause) => return self.give_up(&cause),
+        // The request may have committed. Only a connection that closes without an answer tells a driver so.
+        let Some(outcome) = outcome else {
+            return self.reset(State::Closed);
         };
         match outcome.unwrap_or_else(|| {
             Err(Failure::new(
@@ -263,16 +263,6 @@ impl Peer {
         }
         if self.session.as_ref().is_none_or(Session::has_no_result) {
             self.grants.clear();
-        }
-    }
-
-    /// Only a connection that closes without an answer tells a driver that the outcome of its commit is unknown.
-    fn give_up(&mut self, cause: &Failure) {
-        let is_committing = self.session.as_ref().map(Session::is_committing);
-        if is_committing.is_some_and(|flag| flag.load(Ordering::Relaxed)) {
-            self.reset(State::Closed);
-        } else {
-            self.fail(cause, State::Dismissed);
         }
     }
 

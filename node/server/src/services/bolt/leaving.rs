@@ -82,14 +82,14 @@ impl Leaving {
     }
 
     /// Returns a future that completes when a request should be given up, because it may be waiting for a disk that hangs.
-    pub fn ends_request(&self) -> impl Future<Output = Failure> + use<> {
+    pub fn ends_request(&self) -> impl Future<Output = ()> + use<> {
         let mut refusal = self.refusal.clone();
         let is_stalled = |refusal: &Option<Impairment>| *refusal == Some(Impairment::StalledDisk);
         async move {
             while refusal.wait_for(is_stalled).await.is_ok() {
                 sleep(STALLED_REQUESTS_END_WITHIN).await;
                 if is_stalled(&refusal.borrow()) {
-                    return Failure::new(code::UNAVAILABLE, Impairment::StalledDisk.refusal());
+                    return;
                 }
             }
             std::future::pending().await

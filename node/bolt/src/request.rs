@@ -8,6 +8,7 @@ use kotoba_graph::value::Value;
 use crate::unpack::{Malformed, unpack_message};
 
 const RESET: u8 = 0x0f;
+const COMMIT: u8 = 0x12;
 
 /// The map that most messages carry.
 pub type Metadata = BTreeMap<String, Value>;
@@ -58,7 +59,7 @@ impl Request {
                 extra: take(extra),
             },
             (0x11, [Map(extra)]) => Request::Begin(take(extra)),
-            (0x12, []) => Request::Commit,
+            (COMMIT, []) => Request::Commit,
             (0x13, []) => Request::Rollback,
             (0x2f | 0x3f, [Map(extra)]) => {
                 if !matches!(extra.get("n"), None | Some(Value::Integer(-1 | 1..))) {
@@ -93,4 +94,8 @@ impl Request {
 /// A RESET interrupts what came before it, so it is known without being decoded.
 pub fn is_reset(message: &[u8]) -> bool {
     message == [0xb0, RESET]
+}
+
+pub fn is_commit(message: &[u8]) -> bool {
+    message == [0xb0, COMMIT]
 }

@@ -99,7 +99,7 @@ struct State {
     not_ready: Option<String>,
     /// When a meta leader with a working disk last asked this member.
     relieved_at: Option<Instant>,
-    /// The first and the last time at which the meta leader said that this member counts as silent.
+    /// The first and the last time at which the meta leader said that this member is silent or late.
     counted_as_silent: Option<(Instant, Instant)>,
 }
 

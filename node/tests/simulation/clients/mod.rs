@@ -33,6 +33,8 @@ const MAX_OFFSET_IN_ROUND: Duration = Duration::from_millis(20);
 #[derive(Default)]
 pub struct Clients {
     pub history: Mutex<History>,
+    /// The address of a member whose links stay slow. An auto-commit statement can reach its time limit there.
+    pub slow_member: Mutex<Option<SocketAddr>>,
     bolt_addresses: Mutex<Vec<SocketAddr>>,
     last_number: AtomicI64,
     busy_until: Mutex<Duration>,

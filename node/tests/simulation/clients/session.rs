@@ -78,8 +78,11 @@ impl Session {
     }
 
     pub(super) fn ask(&mut self, tag: u8, fields: &[Value]) -> Result<Vec<Vec<Value>>, Failure> {
+        let member = self.connect()?.stream.peer_addr().ok();
         let (rows, summary) = self.connect()?.try_ask(tag, fields).inspect_err(|failure| {
+            let is_slow = member.is_some() && member == *self.clients.slow_member.lock().unwrap();
             let is_expected = is_refusal(failure)
+                || (is_slow && failure.code == code::TIMED_OUT)
                 || leaves_outcome_unknown(failure)
                 || self.tolerated.contains(&failure.code.as_str());
             assert!(is_expected, "no fault explains {failure:?}, the answer to {fields:?}");

@@ -78,7 +78,7 @@ impl Events {
             self.requested_partitions = count;
             self.clients.keep_busy(TIME_TO_SPLIT);
             // The intents of a distant coordinator last long enough to meet the end of a split.
-            let repair = self.delay_links(member, LATENCY_DURING_SPLITS);
+            let repair = self.delay_links(member, || up_to(LATENCY_DURING_SPLITS));
             self.repairs.push((elapsed() + TIME_TO_SPLIT, repair));
         }
         let mut admin = self.cluster.admin(member);

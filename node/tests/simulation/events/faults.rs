@@ -99,16 +99,16 @@ impl Events {
     }
 
     pub(super) fn slow_down_links(&mut self, member: u64) {
-        let repair = self.delay_links(member, LONGEST_LATENCY);
+        let repair = self.delay_links(member, || up_to(LONGEST_LATENCY));
         self.repair_later(repair);
     }
 
-    pub(super) fn delay_links(&mut self, member: u64, longest: Duration) -> Repair {
+    pub(super) fn delay_links(&mut self, member: u64, latency: impl Fn() -> Duration) -> Repair {
         let others = self.others(member).into_iter();
         let links = Vec::from_iter(others.flat_map(|other| [(member, other), (other, member)]));
         for (from, to) in &links {
             let receiver = self.cluster.machine(*to);
-            self.cluster.machine(*from).delay_link_to(receiver, up_to(longest));
+            self.cluster.machine(*from).delay_link_to(receiver, latency());
         }
         Repair::Links(links)
     }

@@ -22,6 +22,8 @@ const WARM_UP: std::ops::Range<Duration> = Duration::from_secs(4)..Duration::fro
 /// Asking earlier would only cost processor time.
 const ASK_HEALTH_AFTER: Duration = Duration::from_secs(15);
 const LONGEST_LATENCY: Duration = Duration::from_secs(2);
+/// With these latencies, most answers still come before any timeout.
+const LATENCY_WITHIN_TIMEOUTS: std::ops::Range<Duration> = Duration::from_millis(150)..Duration::from_millis(550);
 /// A sync takes between a quarter of the drawn time and all of it.
 const LONGEST_SYNC: std::ops::Range<Duration> = Duration::from_secs(4)..Duration::from_secs(8);
 const RESTARTS: usize = 3;
@@ -40,12 +42,14 @@ pub enum LastingFault {
     CutLink,
     SlowDisk,
     SlowLinks,
+    /// The links are slow, but not so slow that the member seems silent.
+    LateAnswers,
     Pause,
     Kill,
 }
 
 impl LastingFault {
-    pub const ALL: [LastingFault; 9] = [
+    pub const ALL: [LastingFault; 10] = [
         LastingFault::Isolation,
         LastingFault::HangingDisk,
         LastingFault::OlderDisk,
@@ -53,6 +57,7 @@ impl LastingFault {
         LastingFault::CutLink,
         LastingFault::SlowDisk,
         LastingFault::SlowLinks,
+        LastingFault::LateAnswers,
         LastingFault::Pause,
         LastingFault::Kill,
     ];
@@ -117,7 +122,12 @@ impl Events {
             LastingFault::Restart => return self.restart_in_order(member, drivers).await,
             LastingFault::Isolation => (Some(self.cut(both_ways(&self.others(member)))), true),
             LastingFault::CutLink => (Some(self.cut(both_ways(&[any(&self.others(member))]))), false),
-            LastingFault::SlowLinks => (Some(self.delay_links(member, LONGEST_LATENCY)), false),
+            LastingFault::SlowLinks => (Some(self.delay_links(member, || up_to(LONGEST_LATENCY))), false),
+            LastingFault::LateAnswers => {
+                let latency = rand::random_range(LATENCY_WITHIN_TIMEOUTS);
+                trace(&format!("== the latency is {latency:.2?}"));
+                (Some(self.delay_links(member, || latency)), false)
+            }
             LastingFault::HangingDisk => {
                 machine.hang_disk();
                 (Some(Repair::HangingDisk(member)), has_partitions)
@@ -135,6 +145,8 @@ impl Events {
                 (None, true)
             }
         };
+        let is_slow = matches!(fault, LastingFault::SlowLinks | LastingFault::LateAnswers);
+        *self.clients.slow_member.lock().unwrap() = is_slow.then(|| self.cluster.bolt(member));
         let mut verdict = Ok(());
         if must_be_named {
             sleep(ASK_HEALTH_AFTER).await;
@@ -145,6 +157,7 @@ impl Events {
             Some(repair) => self.repair(repair).await,
             None => self.start_now(member).await,
         }
+        *self.clients.slow_member.lock().unwrap() = None;
         verdict
     }
 

@@ -18,12 +18,16 @@ use crate::peers::clients::PeerClients;
 
 /// A member that has not answered by then is left out of this pass.
 const ANSWER_WITHIN: Duration = Duration::from_secs(1);
+/// A member is late if it answers this much later than a majority. A write needs about a dozen round trips.
+const LATE_BY: Duration = Duration::from_millis(400);
 
 /// What was seen in one pass.
 #[derive(Clone, Debug)]
 pub struct Observation {
     /// The answers, by member; those that are silent are missing.
     pub members: BTreeMap<MemberId, ObserveReplicasResponse>,
+    /// The members that answered much later than a majority, or not at all.
+    late_members: BTreeSet<MemberId>,
     /// What each partition's leader says of its group.
     pub partitions: Observed,
     /// What this member, the leader of the meta group, says of that.
@@ -206,13 +210,21 @@ pub async fn observe(catalogue: &Catalogue, meta: &Group, peers: &PeerClients, n
         envelope: peers.envelope(member.id),
         full_member_ids: news.full_members.iter().map(|member| member.0).collect(),
         sender_has_working_disk: news.has_working_disk,
-        receiver_counts_as_silent: member.health != Health::Alive
-            && news
-                .before
-                .is_some_and(|before| !before.members.contains_key(&member.id)),
+        receiver_counts_as_silent: news.before.is_some_and(|before| {
+            let is_silent = member.health != Health::Alive && !before.members.contains_key(&member.id);
+            is_silent || before.late_members.contains(&member.id)
+        }),
     };
-    let asked = current.map(|member| ask(peers, member.id, request_to(member)));
-    let members: BTreeMap<_, _> = join_all(asked).await.into_iter().flatten().collect();
+    let asked = current.map(async |member| {
+        let answer = ask(peers, member.id, request_to(member)).await;
+        let time = answer.as_ref().map_or(ANSWER_WITHIN, |_| began.elapsed());
+        (answer, (member, time))
+    });
+    let (answers, times): (Vec<_>, Vec<_>) = join_all(asked).await.into_iter().unzip();
+    let members: BTreeMap<_, _> = answers.into_iter().flatten().collect();
+    // A read replica may be far away on purpose, and no write goes through it.
+    let times = times.into_iter().filter(|(member, _)| !member.is_read_replica);
+    let late_members = late_members(&times.map(|(member, time)| (member.id, time)).collect());
     let partitions = catalogue
         .partitions
         .keys()
@@ -220,10 +232,20 @@ pub async fn observe(catalogue: &Catalogue, meta: &Group, peers: &PeerClients, n
         .collect();
     Observation {
         members,
+        late_members,
         partitions,
         meta: meta.observe(),
         began,
     }
+}
+
+/// Compares the members with each other, so that none is blamed if the leader itself or the whole network is slow.
+fn late_members(answer_times: &BTreeMap<MemberId, Duration>) -> BTreeSet<MemberId> {
+    let mut sorted = Vec::from_iter(answer_times.values().copied());
+    sorted.sort_unstable();
+    let of_majority = sorted.get(sorted.len() / 2).copied().unwrap_or_default();
+    let late = answer_times.iter().filter(|(_, time)| **time >= of_majority + LATE_BY);
+    late.map(|(member, _)| *member).collect()
 }
 
 async fn ask(
@@ -311,5 +333,19 @@ mod tests {
         assert_eq!(of(&[100, 9_999_999]), 100);
         assert_eq!(of(&[0, 0, 100]), 100);
         assert_eq!(of(&[]), 0);
+    }
+
+    #[test]
+    fn a_member_is_late_only_beside_a_majority_that_is_not() {
+        let late = |times_ms: &[u64]| {
+            let times = times_ms.iter().map(|time| Duration::from_millis(*time));
+            let late = late_members(&(1..).map(MemberId).zip(times).collect());
+            Vec::from_iter(late.iter().map(|member| member.0))
+        };
+        assert_eq!(late(&[0, 2, 700]), [3]);
+        assert_eq!(late(&[0, 1000, 2, 700, 1]), [2, 4]);
+        assert!(late(&[0, 100, 300]).is_empty());
+        assert!(late(&[0, 700, 900]).is_empty());
+        assert!(late(&[0, 900]).is_empty());
     }
 }

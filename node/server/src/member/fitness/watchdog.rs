@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use kotoba_raft::Group;
+use kotoba_state::meta::Health;
 use tokio::time::{Instant, sleep, timeout};
 use tracing::{error, info};
 
@@ -20,6 +21,8 @@ use crate::member::runtime::{CHECK_THE_DISK, MemberRuntime};
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// A look that comes this late shows that the process was paused.
 const PAUSED_AFTER: Duration = Duration::from_secs(2);
+/// A look that comes this late shows that the processors are busy.
+const BUSY_AFTER: Duration = Duration::from_millis(350);
 /// A member that has needed no timestamp for this long asks for one.
 const PROBE_AFTER: Duration = Duration::from_secs(1);
 /// Beyond [`PROBE_AFTER`], this leaves time for two elections.
@@ -30,7 +33,9 @@ const STALLED_AFTER: Duration = Duration::from_secs(3);
 /// A stall ends when no sync has been slow for this long. Otherwise a slow disk would get its leaders back after each sync.
 const STALL_ENDS_AFTER: Duration = Duration::from_secs(5);
 /// A member that returns is counted as alive within about a second.
-const SLOW_AFTER: Duration = Duration::from_secs(3);
+const SLOW_AFTER: Duration = Duration::from_secs(2);
+/// Busy processors explain late answers for this long.
+const BUSY_FOR: Duration = Duration::from_secs(5);
 /// A start or a new replica makes a member unready for less than this.
 const NOT_READY_AFTER: Duration = Duration::from_secs(5);
 const TRANSFER_WITHIN: Duration = Duration::from_secs(2);
@@ -42,6 +47,7 @@ pub async fn watch(process: Arc<Process>, running: Arc<MemberRuntime>) {
         process: &process,
         running: &running,
         awake_since: now,
+        last_busy: now,
         serving_since: None,
         last_slow_sync: None,
         last_lack_of_space: now,
@@ -63,6 +69,7 @@ struct Watchdog<'a> {
     running: &'a MemberRuntime,
     /// The end of the last pause of the process.
     awake_since: Instant,
+    last_busy: Instant,
     serving_since: Option<Instant>,
     last_slow_sync: Option<Instant>,
     last_lack_of_space: Instant,
@@ -75,6 +82,9 @@ impl Watchdog<'_> {
         loop {
             let began = Instant::now();
             sleep(LOOK_EVERY).await;
+            if began.elapsed() >= BUSY_AFTER {
+                self.last_busy = Instant::now();
+            }
             if began.elapsed() >= PAUSED_AFTER {
                 self.awake_since = Instant::now();
             }
@@ -141,13 +151,22 @@ impl Watchdog<'_> {
         self.process.fitness.state().not_ready = reason.filter(|_| self.last_ready.elapsed() >= NOT_READY_AFTER);
     }
 
+    /// A member that is late because it works hard keeps its clients until it is suspected. Their load would only move on.
+    fn is_slow(&self) -> bool {
+        let counted_as_silent = self.process.fitness.state().counted_as_silent;
+        let is_lasting =
+            |(first, last): (Instant, Instant)| last - first >= SLOW_AFTER && last.elapsed() < WORD_HOLDS_FOR;
+        let catalogue = self.running.catalogue.get();
+        let own_row = catalogue.members.get(&self.running.me);
+        let is_suspected = own_row.is_some_and(|row| row.health != Health::Alive);
+        counted_as_silent.is_some_and(is_lasting) && (is_suspected || self.last_busy.elapsed() >= BUSY_FOR)
+    }
+
     fn publish(&self) {
         let fitness = &self.process.fitness;
         let is_recent = |at: Instant| at.elapsed() < WORD_HOLDS_FOR;
         let relieved_at = fitness.state().relieved_at;
         let is_relieved = relieved_at.is_some_and(|at| is_recent(at) && Some(at) >= self.stalled_since);
-        let counted_as_silent = fitness.state().counted_as_silent;
-        let is_slow = counted_as_silent.is_some_and(|(first, last)| last - first >= SLOW_AFTER && is_recent(last));
         let is_stopping = self.process.cancel.is_cancelled();
         let stopped = self.running.meta.stop_reason().filter(|_| !is_stopping);
         let by_gravity = [
@@ -158,7 +177,7 @@ impl Watchdog<'_> {
                 .isolation
                 .is_isolated()
                 .then_some(Impairment::Isolated),
-            is_slow.then_some(Impairment::Slow),
+            self.is_slow().then_some(Impairment::Slow),
         ];
         let impairments = by_gravity.into_iter().flatten();
         // If all disks hang, no other member would serve the clients better, and reads still work here.

@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::Poll;
 use std::time::Duration;
 
-use kotoba_bolt::{Answer, HANDSHAKE_BYTES, MAGIC, Metadata, Packer, Request, Version, footprint, is_reset};
+use kotoba_bolt::{Answer, HANDSHAKE_BYTES, MAGIC, Metadata, Packer, Request, Version, footprint, is_commit, is_reset};
 use kotoba_gateway::admission::{ClientId, Grant, on_own_thread};
 use kotoba_gateway::cypher::{Failure, Options, Session, Statement, code};
 use kotoba_graph::value::Value;
@@ -230,13 +230,18 @@ impl Peer {
         }
         self.out.begin_request();
         let is_committing = self.session.as_ref().map(Session::is_committing).unwrap_or_default();
+        // Drivers repeat explicit transactions at another member. They do not repeat a statement that is its own transaction.
+        let can_be_repeated = self.is_in_transaction();
+        let may_commit = received.as_ref().is_ok_and(|message| is_commit(&message.bytes));
         let outcome = {
             let given_up = self.leaving.ends_request();
+            let turns_slow = self.leaving.turns_slow();
             let handling = pin!(self.handle(received));
             if is_logged_in {
                 tokio::select! {
                     biased;
                     outcome = interruptible(handling, inbox.interrupted(), &is_committing) => Some(outcome),
+                    failure = turns_slow, if can_be_repeated => (!may_commit).then_some(Some(Err(failure))),
                     () = given_up => None,
                 }
             } else {
@@ -338,6 +343,7 @@ impl Peer {
                 ));
             }
             (State::Ready, Request::Commit) => {
+                self.leaving.check_commit()?;
                 self.admit(BOLT).await?;
                 let (session, out) = self.session_and_outbox()?;
                 let committed = out.keep_alive_during(session.commit()).await?;

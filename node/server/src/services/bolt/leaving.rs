@@ -96,6 +96,25 @@ impl Leaving {
         }
     }
 
+    /// Returns a future that completes when this member is slow. A transaction would then end sooner at another member.
+    pub fn turns_slow(&self) -> impl Future<Output = Failure> + use<> {
+        let mut refusal = self.refusal.clone();
+        async move {
+            let is_slow = |refusal: &Option<Impairment>| *refusal == Some(Impairment::Slow);
+            if refusal.wait_for(is_slow).await.is_err() {
+                std::future::pending::<()>().await;
+            }
+            Failure::new(code::UNAVAILABLE, Impairment::Slow.refusal())
+        }
+    }
+
+    /// Refuses a commit at a slow member. Its client would otherwise not learn the outcome.
+    pub fn check_commit(&self) -> Result<(), Failure> {
+        let refusal = self.refusal.borrow();
+        let slowness = refusal.as_ref().filter(|refusal| **refusal == Impairment::Slow);
+        slowness.map_or(Ok(()), refuse_transaction)
+    }
+
     /// Refuses a new transaction if the member stops or cannot work.
     pub fn check_new_transaction(&self, needs_majority: bool) -> Result<(), Failure> {
         if self.stop.is_cancelled() {

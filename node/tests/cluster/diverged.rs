@@ -104,10 +104,11 @@ fn a_value_that_changed_on_disk_is_found_and_its_replica_rebuilt() {
 }
 
 #[test]
-fn a_member_is_scrubbed_after_each_start_however_long_the_interval() {
+fn a_member_is_scrubbed_after_each_start_before_its_interval_has_passed() {
     simulate(async {
         let mut pace = scrubbing();
-        pace.integrity.scrub_interval = Some(Duration::from_secs(24 * 60 * 60));
+        // The first scrub then comes after five seconds, long before the interval has passed.
+        pace.integrity.scrub_interval = Some(Duration::from_secs(12 * 60));
         let mut cluster = Cluster::with(pace, 3, 1).await;
         let writer = Writer::start(cluster.client(), "A");
         writer.progress(50).await;

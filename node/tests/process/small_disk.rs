@@ -263,8 +263,9 @@ fn a_disk_that_another_process_fills_to_the_last_byte_stops_writes_only_and_only
 fn a_partition_that_was_split_gives_its_disk_space_back() {
     run(async {
         let data = tempfile::tempdir().unwrap();
-        let member = Member::founded(data.path(), "[log]\nfilter = \"info,kotoba_node::member::scrub=debug\"").await;
-        // After its first round, the scrubber pauses for a day.
+        let settings = "[log]\nfilter = \"info,kotoba_node::member::scrub=debug\"\n[storage]\nscrub_interval_s = 400";
+        let member = Member::founded(data.path(), settings).await;
+        // After its first round, the scrubber pauses for longer than this test takes.
         until("a scrub", || async {
             ensure(member.log().contains("scrubbed"), || member.log())
         })

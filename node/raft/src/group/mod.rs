@@ -185,6 +185,11 @@ impl Group {
         self.inner.state.file_bytes()
     }
 
+    /// Returns about how large the state is without compression.
+    pub fn snapshot_bytes(&self) -> u64 {
+        self.inner.state.snapshot_bytes()
+    }
+
     /// How long a large write should wait before it is proposed, so that this replica's checkpoints keep up.
     pub fn write_delay(&self) -> Duration {
         self.inner.state.write_delay()

@@ -189,14 +189,14 @@ impl StorageSettings {
         let default = IntegrityConfig::default();
         let digest = seconds("storage.digest_interval_s", self.digest_interval_s)?;
         let scrub = seconds("storage.scrub_interval_s", self.scrub_interval_s)?;
-        let pace = mebibytes("storage.scrub_mib_per_s", self.scrub_mib_per_s, 1..=MOST_MIB)?;
+        let pace = mebibytes("storage.scrub_mib_per_s", self.scrub_mib_per_s, 0..=MOST_MIB)?;
         Ok(IntegrityConfig {
             digest_interval: digest.unwrap_or(default.digest_interval),
             scrub_interval: match scrub {
                 None => default.scrub_interval,
                 Some(interval) => (!interval.is_zero()).then_some(interval),
             },
-            scrub_bytes_per_s: pace.unwrap_or(default.scrub_bytes_per_s),
+            scrub_bytes_per_s: pace.filter(|rate| *rate > 0),
         })
     }
 
@@ -536,7 +536,7 @@ mod tests {
         let integrity = IntegrityConfig {
             digest_interval: Duration::from_secs(11),
             scrub_interval: None,
-            scrub_bytes_per_s: 12 << 20,
+            scrub_bytes_per_s: Some(12 << 20),
         };
         assert_eq!(config.integrity, integrity);
         assert_eq!(

@@ -342,7 +342,7 @@ pub struct StorageSettings {
     )]
     pub digest_interval_s: Option<u64>,
     /// Interval at which every replica is read in full (scrubbed) to detect disk damage, in seconds. Each replica is
-    /// also scrubbed soon after the member starts. 0 means never
+    /// also scrubbed after the member has run for ten minutes, or sooner with a shorter interval. 0 means never
     #[arg(
         id = "storage.scrub_interval_s",
         long = "scrub-interval-s",
@@ -350,7 +350,8 @@ pub struct StorageSettings {
         env = "KOTOBA_SCRUB_INTERVAL_S"
     )]
     pub scrub_interval_s: Option<u64>,
-    /// Rate at which replicas are read during a scrub, in MiB per second
+    /// Rate at which replicas are read during a scrub, in MiB per second. With 0, a scrub takes 5 % of a
+    /// processor, or as much as its interval requires
     #[arg(
         id = "storage.scrub_mib_per_s",
         long = "scrub-mib-per-s",

@@ -217,7 +217,7 @@ impl Config {
                 history_retention_s: Some(self.history_retention.as_secs()),
                 digest_interval_s: Some(self.integrity.digest_interval.as_secs()),
                 scrub_interval_s: Some(self.integrity.scrub_interval.map_or(0, |interval| interval.as_secs())),
-                scrub_mib_per_s: Some(self.integrity.scrub_bytes_per_s >> 20),
+                scrub_mib_per_s: Some(self.integrity.scrub_bytes_per_s.map_or(0, |rate| rate >> 20)),
                 reserve_mib: Some(self.reserve_bytes >> 20),
                 stall_timeout_s: Some(self.stall_timeout.map_or(0, |timeout| timeout.as_secs())),
             },
@@ -331,8 +331,8 @@ pub struct IntegrityConfig {
     pub digest_interval: Duration,
     /// In this time every replica here is read whole once; none: never.
     pub scrub_interval: Option<Duration>,
-    /// Bytes read in a second for that.
-    pub scrub_bytes_per_s: u64,
+    /// Bytes read in a second for that. Without it, the scrub chooses its pace.
+    pub scrub_bytes_per_s: Option<u64>,
 }
 
 impl Default for IntegrityConfig {
@@ -340,7 +340,7 @@ impl Default for IntegrityConfig {
         IntegrityConfig {
             digest_interval: Duration::from_secs(60),
             scrub_interval: Some(Duration::from_secs(24 * 60 * 60)),
-            scrub_bytes_per_s: 16 << 20,
+            scrub_bytes_per_s: None,
         }
     }
 }

@@ -1,10 +1,10 @@
 //! Reads every replica here whole from time to time, and compares what is stored with the digest that was kept while it was
 //! written: a disk that gives back something else is found before a reader is.
 //!
-//! It reads a pinned view at a bounded pace, one replica at a time: each once after the start, or it would never come to a member
-//! that is restarted often, and then in turn.
+//! It reads a pinned view at a bounded pace, one replica at a time: each once shortly after the start, or it would never come to
+//! a member that is restarted often, and then in turn.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use kotoba_cluster::catalogue::client::MetaClient;
@@ -14,7 +14,7 @@ use kotoba_raft::StateView;
 use kotoba_state::ids::{PartitionId, ReplicaId};
 use kotoba_state::kv::DigestScan;
 use kotoba_state::store::StoreError;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use tracing::{debug, error};
 
@@ -23,6 +23,16 @@ use crate::config::IntegrityConfig;
 
 /// Bytes between two pauses.
 const STEP_BYTES: usize = 1 << 20;
+
+/// A member that has just started needs its processors for its caches. A short interval shortens this wait in proportion.
+const FIRST_AFTER: Duration = Duration::from_secs(600);
+const FIRST_AFTER_PART_OF_INTERVAL: u32 = 144;
+
+/// Unless a rate is set, a pause is so many times as long as its step. A scrub then takes 5 % of a core.
+const REST_FACTOR: u32 = 19;
+
+/// A scrub pins a view, which keeps the file from reusing its pages. Without a set rate, it therefore rests less in a large replica.
+const LONGEST_SCRUB: Duration = Duration::from_secs(900);
 
 /// Between two replicas that were not read since the start.
 const PAUSE_AFTER_START: Duration = Duration::from_secs(1);
@@ -54,6 +64,7 @@ impl Scrubber {
     async fn scrub_in_turn(&self, interval: Duration) {
         // One that is ended before it has read all begins elsewhere the next time.
         let mut turns = Turns::begin_at(rand::random_range(0..usize::MAX));
+        sleep(FIRST_AFTER.min(interval / FIRST_AFTER_PART_OF_INTERVAL)).await;
         loop {
             sleep(turns.pause(&self.replicas(), interval)).await;
             let replicas = self.replicas();
@@ -89,10 +100,12 @@ impl Scrubber {
     }
 
     async fn compare_with_digest(&self, partition: PartitionId, view: StateView) -> Result<Found, StoreError> {
-        let pause = Duration::from_secs(1).mul_f64(STEP_BYTES as f64 / self.config.scrub_bytes_per_s as f64);
+        let replicas = self.partitions.all().into_iter();
+        let sizes = BTreeMap::from_iter(replicas.map(|(id, local)| (id, local.group.snapshot_bytes())));
+        let bytes = (sizes.get(&partition).copied().unwrap_or(0), sizes.values().sum());
         let mut scan = DigestScan::default();
         while self.partitions.get(partition).is_some() {
-            let of_step = view.clone();
+            let (of_step, began) = (view.clone(), Instant::now());
             let step = move || scan.step(&of_step, STEP_BYTES).map(|is_done| (scan, is_done));
             let (read, is_done) = blocking(step).await?;
             scan = read;
@@ -100,7 +113,7 @@ impl Scrubber {
                 let agrees = blocking(move || scan.agrees_with(&view)).await?;
                 return Ok(if agrees { Found::Sound } else { Found::Damaged });
             }
-            sleep(pause).await;
+            sleep(pause_after_step(&self.config, bytes, began.elapsed())).await;
         }
         Ok(Found::Gone)
     }
@@ -110,6 +123,17 @@ impl Scrubber {
             report_diverged(&self.meta, partition, local.group.replica()).await;
         }
     }
+}
+
+/// Without a rate, the pauses are shortened if reading all replicas would take more than half of the interval.
+fn pause_after_step(config: &IntegrityConfig, (own_bytes, all_bytes): (u64, u64), step_time: Duration) -> Duration {
+    if let Some(rate) = config.scrub_bytes_per_s {
+        return Duration::from_secs_f64(STEP_BYTES as f64 / rate as f64);
+    }
+    let share = |time: Duration, bytes: u64| time.div_f64((bytes as f64 / STEP_BYTES as f64).max(1.0));
+    let half_interval = config.scrub_interval.unwrap_or_default() / 2;
+    let time_for_each = share(half_interval, all_bytes).min(share(LONGEST_SCRUB, own_bytes));
+    (REST_FACTOR * step_time).min(time_for_each.saturating_sub(step_time))
 }
 
 /// Whose turn it is.
@@ -185,6 +209,23 @@ mod tests {
             assert_eq!(turns.pause(&all, DAY), DAY / 4);
             assert_eq!(turns.next(&all), Some(next));
         }
+    }
+
+    #[test]
+    fn a_scrub_takes_a_twentieth_of_the_time_unless_the_interval_or_a_set_rate_requires_more() {
+        let (mut config, step) = (IntegrityConfig::default(), Duration::from_millis(30));
+        assert_eq!(
+            pause_after_step(&config, (1 << 30, 1 << 30), step),
+            Duration::from_millis(570)
+        );
+        assert_eq!(pause_after_step(&config, (1 << 30, 1 << 40), step).as_millis(), 11);
+        assert_eq!(pause_after_step(&config, (1 << 30, 2 << 40), step), Duration::ZERO);
+        assert_eq!(pause_after_step(&config, (10 << 30, 10 << 30), step).as_millis(), 57);
+        config.scrub_bytes_per_s = Some(10 << 20);
+        assert_eq!(
+            pause_after_step(&config, (1 << 30, 1 << 40), step),
+            Duration::from_millis(100)
+        );
     }
 
     #[test]

@@ -9,12 +9,12 @@ CALL kotoba.labelCounts() YIELD label RETURN label
 CALL kotoba.relationshipCounts() YIELD type RETURN type AS relationshipType
 
 // READ db.propertyKeys() :: (propertyKey :: STRING)
-// Lists the property keys in a sample of up to 1,000 nodes per label and their outgoing relationships. A rare key can
-// be missing.
+// Lists the property keys in a sample of nodes and their outgoing relationships. A rare key can be missing. The sample
+// has up to 1,000 nodes per label, and fewer if there are more than 20 labels.
 WITH COLLECT { CALL db.labels() YIELD label RETURN label } AS labels
 // The null stands for a sample of all nodes, which finds nodes without a label.
 UNWIND labels + [null] AS label
-CALL kotoba.candidates(label, {}, 1000) YIELD node
+CALL kotoba.candidates(label, {}, kotoba.sampleSize(size(labels))) YIELD node
 CALL (node) {
   RETURN node AS entity
   UNION ALL
@@ -26,13 +26,13 @@ RETURN DISTINCT propertyKey ORDER BY propertyKey
 
 // READ db.schema.nodeTypeProperties() :: (nodeType :: STRING, nodeLabels :: LIST<STRING>, propertyName :: STRING,
 //   propertyTypes :: LIST<STRING>, mandatory :: BOOLEAN)
-// Lists the properties and their types for each combination of labels. It samples up to 1,000 nodes per label.
+// Lists the properties and their types for each combination of labels. It samples like `db.propertyKeys`.
 // `mandatory` is true if every sampled node has the property. Nodes without properties have one row, whose
 // `propertyName` is null.
 WITH COLLECT { CALL db.labels() YIELD label RETURN label } AS labels
 // The null stands for a sample of all nodes, which finds nodes without a label.
 UNWIND labels + [null] AS label
-CALL kotoba.candidates(label, {}, 1000) YIELD node
+CALL kotoba.candidates(label, {}, kotoba.sampleSize(size(labels))) YIELD node
 WITH labels(node) AS nodeLabels, collect(DISTINCT node) AS nodes
 CALL (nodes) {
   UNWIND nodes AS node
@@ -46,12 +46,12 @@ RETURN reduce(text = '', label IN nodeLabels | text + ':`' + label + '`') AS nod
 
 // READ db.schema.relTypeProperties() :: (relType :: STRING, propertyName :: STRING, propertyTypes :: LIST<STRING>,
 //   mandatory :: BOOLEAN)
-// Lists the properties and their types for each relationship type. It samples up to 1,000 nodes per label, and up to
+// Lists the properties and their types for each relationship type. It samples nodes like `db.propertyKeys`, and up to
 // 100 outgoing relationships per node.
 WITH COLLECT { CALL db.labels() YIELD label RETURN label } AS labels
 // The null stands for a sample of all nodes, which finds nodes without a label.
 UNWIND labels + [null] AS label
-CALL kotoba.candidates(label, {}, 1000) YIELD node
+CALL kotoba.candidates(label, {}, kotoba.sampleSize(size(labels))) YIELD node
 CALL (node) { MATCH (node)-[rel]->() RETURN rel LIMIT 100 }
 WITH type(rel) AS relType, collect(DISTINCT rel) AS rels
 CALL (rels) {
@@ -66,8 +66,8 @@ RETURN ':`' + relType + '`' AS relType, property.key AS propertyName, property.t
 
 // READ db.schema.visualization() :: (nodes :: LIST<NODE>, relationships :: LIST<RELATIONSHIP>)
 // Returns a virtual node for each label, with its indexes and constraints, and a virtual relationship for each type
-// that connects two labels. It samples up to 1,000 nodes per label.
-CALL apoc.meta.graph() YIELD nodes AS labels, relationships AS types
+// that connects two labels. It samples like `db.propertyKeys`.
+CALL apoc.meta.graph({sample: kotoba.sampleSize(COUNT { CALL db.labels() YIELD label RETURN label })}) YIELD nodes AS labels, relationships AS types
 CALL (labels) {
   UNWIND [label IN labels | label.name] AS name
   CALL apoc.create.vNode([name], {
@@ -246,6 +246,10 @@ UNWIND [] AS name RETURN name, null AS description, null AS attributes
 // READ kotoba.candidates(label :: STRING, properties :: MAP, limit = null :: INTEGER) :: (node :: NODE)
 // Returns the nodes with a label that may have the given properties, and uses an index if one fits. The result can
 // contain nodes with other values, so the caller must still test the properties.
+
+// FUNCTION kotoba.sampleSize(labels :: INTEGER) :: INTEGER
+// Returns how many nodes of each label the schema procedures read in a graph with so many labels.
+CASE WHEN labels <= 20 THEN 1000 WHEN labels <= 1000 THEN 20000 / labels ELSE 20 END
 
 // READ kotoba.checkConstraints() :: (name :: STRING, violations :: INTEGER, example :: STRING)
 // Counts the nodes or relationships that break each constraint, and describes one of them.

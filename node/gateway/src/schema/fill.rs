@@ -9,12 +9,14 @@ use std::fmt::Display;
 use kotoba_graph::id::Slot;
 use kotoba_graph::key::index::{entity_of, marker};
 use kotoba_graph::read::{Answer, Pair, Read};
-use kotoba_graph::schema::{Entry, Rule, Schema, Violation};
+use kotoba_graph::schema::{Entry, Rule, Schema, State, Violation};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Key, Op};
 use kotoba_transaction::{CommitError, Coordinator, LocalViews, ReadFrom, StepAnswers, Writes};
 
 const PAGE_KEYS: usize = 512;
+/// Each page of a build costs a commit and several rounds, so it is larger.
+const ADDED_KEYS: usize = 2_048;
 const STEP_BYTES: usize = 2 << 20;
 /// At one record. A page that conflicts is halved first: a writer that goes from record to record would beat each attempt at it.
 const ATTEMPTS: usize = 8;
@@ -46,18 +48,22 @@ impl Fill<'_> {
 
     /// Stops at the first entity that breaks the rule.
     pub async fn add(&self, first: Slot, last: Slot) -> Result<Option<Violation>, CommitError> {
-        let mut scans = self.rule.subjects(first, last, PAGE_KEYS);
+        let mut scans = self.rule.subjects(first, last, ADDED_KEYS);
         while let Some((_, found)) = self.next_page(&mut scans).await? {
             let mut gets = Vec::new();
             for (key, _) in found {
                 gets.extend(self.rule.record_key(&key).map_err(broken)?.map(|key| Read::Get { key }));
             }
             let (mut parts, mut attempts) = (vec![gets], 1);
+            // In a first build, few entries exist. After a conflict, the entries that writers have made must be left alone.
+            let mut skips_stored = !matches!(self.rule.state, State::Building { .. });
             while let Some(mut gets) = parts.pop() {
                 if gets.is_empty() {
                     continue;
                 }
-                match self.add_entries(&gets).await {
+                let added = self.add_entries(&gets, skips_stored).await;
+                skips_stored |= added.is_err();
+                match added {
                     Ok(Added::Done(rest)) => (gets, attempts) = (rest, 1),
                     Ok(Added::Broken(violation)) => return Ok(Some(violation)),
                     Err(CommitError::Conflict(_) | CommitError::Locked) if gets.len() > 1 => {
@@ -141,7 +147,7 @@ impl Fill<'_> {
         Ok(Some((snapshot, page)))
     }
 
-    async fn add_entries(&self, gets: &[Read]) -> Result<Added, CommitError> {
+    async fn add_entries(&self, gets: &[Read], skips_stored: bool) -> Result<Added, CommitError> {
         let (snapshot, mut entries) = (self.coordinator.take_snapshot().await?, Vec::new());
         let StepAnswers { answers, deferred, .. } = self.read(snapshot, gets.to_vec()).await?;
         for (key, answer) in gets.iter().filter_map(Read::single_key).zip(answers) {
@@ -151,20 +157,18 @@ impl Fill<'_> {
                 Err(violation) => return Ok(Added::Broken(violation)),
             }
         }
-        let stored = self
-            .read_whole(snapshot, &entries, |entry| Read::Get { key: entry.key.clone() })
-            .await?;
-        let missing = entries
-            .iter()
-            .zip(stored)
-            .filter(|(entry, stored)| !matches!(stored, Answer::Value(Some(value)) if *value == entry.value));
-        self.commit(
-            snapshot,
-            missing
-                .map(|(entry, _)| (entry.key.clone(), Op::Put(entry.value.clone())))
-                .collect(),
-        )
-        .await?;
+        entries.sort_unstable_by(|one, other| one.key.cmp(&other.key));
+        let stored = match skips_stored {
+            true => {
+                self.read_whole(snapshot, &entries, |entry| Read::Get { key: entry.key.clone() })
+                    .await?
+            }
+            false => Vec::new(),
+        };
+        let is_stored = |position: usize| matches!(stored.get(position), Some(Answer::Value(Some(value))) if *value == entries[position].value);
+        let missing = entries.iter().enumerate().filter(|(position, _)| !is_stored(*position));
+        let writes = missing.map(|(_, entry)| (entry.key.clone(), Op::Put(entry.value.clone())));
+        self.commit(snapshot, writes.collect()).await?;
         Ok(self
             .duplicate(&entries)
             .await?

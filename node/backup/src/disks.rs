@@ -3,6 +3,8 @@
 //! Those replicas need not have come equally far. An intent counts where its primary's replica has the commit, and a relationship
 //! where the replicas of both its ends have it; so the backup is a sound graph, whatever is missing.
 
+mod large_values;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -20,6 +22,7 @@ use kotoba_state::meta::Catalogue;
 use kotoba_state::placement::Layout;
 use kotoba_state::store::{Read, StoreError};
 
+use self::large_values::with_large_values;
 use crate::create::{Source, Writer};
 use crate::databases::check_store;
 use crate::{CreateOptions, Error, Head, Listed, Progress, Store, blocking};
@@ -269,12 +272,18 @@ impl Newest {
         let mut known = Known::new();
         loop {
             let mut halves = 0;
-            let page = live_at(view, (from, &to), NEWEST, PAGE_BYTES, &known, |pair| {
+            let page = live_at(view, (from, &to), NEWEST, PAGE_BYTES, &known, |pair, pairs| {
+                let whole = with_large_values(view, pair)?;
+                let value = whole.as_deref().unwrap_or(pair.value);
+                let pair = &LivePair { value, ..*pair };
                 let is_whole = key::is_of_graph(pair.key) && self.has_other_half(pair)?;
                 // A relationship is counted at the end that has it: there by its locator, or by its in half.
                 let is_counted = || key::is_locator(pair.key) || matches!(key::far_end(pair.key), Ok(Some((false, _))));
                 halves += u64::from(!is_whole && is_counted());
-                Ok(is_whole)
+                if is_whole {
+                    pair.put(pairs);
+                }
+                Ok(())
             })?;
             if page.blocked.is_empty() {
                 self.half_relationships.fetch_add(halves, Ordering::Relaxed);

@@ -75,7 +75,7 @@ impl NodeCacheBudget {
         })
     }
 
-    pub(crate) fn limit(&self) -> usize {
+    pub fn limit(&self) -> usize {
         self.limit
     }
 

@@ -17,6 +17,7 @@ mod queries;
 mod refusal;
 mod restore;
 mod schema;
+mod separation;
 mod snapshot;
 mod spread;
 

@@ -261,7 +261,7 @@ impl Gateway {
                 at_front(&mut standing.front, work).await
             }
             Step::Done(mutation) => {
-                let (writes, conditions, results) = to_write(mutation, commit);
+                let (writes, conditions, results) = to_write(mutation, commit)?;
                 let committed = match &mut standing.locks {
                     None if writes.size_bytes() <= MAX_BYTES_AT_ONCE => {
                         self.coordinator.commit_shared(writes, request.durability).await
@@ -321,7 +321,7 @@ impl Gateway {
                 Step::Done(mutation) => break mutation,
             }
         };
-        let (writes, conditions, results) = to_write(mutation, commit);
+        let (writes, conditions, results) = to_write(mutation, commit)?;
         let committed = self.commit_alone(transaction, writes, locks).await;
         self.note_lock_out(&committed, locks);
         let bookmark = committed.map_err(|error| explain(error, &conditions, commit.place))?;
@@ -367,7 +367,7 @@ async fn commit_under(
 
 /// What a commit needs beside the mutation.
 #[derive(Clone, Copy)]
-pub(super) struct Commit<'a> {
+pub(crate) struct Commit<'a> {
     /// Of the new nodes, where they are together.
     pub slot: Option<Slot>,
     pub place: Option<&'a Place>,
@@ -376,17 +376,17 @@ pub(super) struct Commit<'a> {
 }
 
 /// What a transaction writes, under which conditions, those in the words of the graph too, and what it answers.
-pub(super) fn to_write(mutation: Mutation, commit: Commit) -> (Writes, Vec<Condition>, Vec<OperationResult>) {
+pub(crate) fn to_write(
+    mut mutation: Mutation,
+    commit: Commit,
+) -> Result<(Writes, Vec<Condition>, Vec<OperationResult>), GraphError> {
+    mutation.convert(commit.format)?;
     let Mutation {
-        mut writes,
+        writes,
         conditions,
         results,
+        stored_lean: _,
     } = mutation;
-    for (key, write) in &mut writes {
-        if let Write::Create(value) | Write::Put(value) = write {
-            commit.format.convert(key, value);
-        }
-    }
     let mut writes = Writes {
         writes: writes.into_iter().map(|(key, write)| (key, on_key(write))).collect(),
         conditions: conditions.iter().map(on_keys).collect(),
@@ -398,7 +398,7 @@ pub(super) fn to_write(mutation: Mutation, commit: Commit) -> (Writes, Vec<Condi
             ReceiptOutcome::of(&place.operations, commit.slot, &results),
         );
     }
-    (writes, conditions, results)
+    Ok((writes, conditions, results))
 }
 
 fn on_key(write: Write) -> Op {

@@ -134,6 +134,12 @@ impl Counts {
         Ok(new_bytes)
     }
 
+    /// Returns whether a result of [`Counts::encode`] certainly has no count of a name.
+    pub fn lacks(encoded: &[u8], name: &str) -> bool {
+        let counts = || postcard::from_bytes::<Vec<(&str, u64)>>(encoded);
+        encoded.is_empty() || counts().is_ok_and(|counts| counts.iter().all(|(own, _)| *own != name))
+    }
+
     pub fn add(&mut self, other: Counts) {
         for (name, count) in other.0 {
             *self.0.entry(name).or_default() += count;

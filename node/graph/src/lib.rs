@@ -26,6 +26,7 @@ pub mod cid;
 pub mod count;
 pub mod id;
 pub mod key;
+pub mod large_values;
 pub mod limits;
 pub mod local;
 pub mod operation;

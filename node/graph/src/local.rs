@@ -31,8 +31,11 @@ pub const MAX_JOINED_HALVES: usize = 1 << 18;
 /// A method returns none if it has no answer: the data is on another member, a transaction is writing it, a version is newer than
 /// the snapshot, or a list is too long. The caller then uses an ordinary [`Read`](crate::read::Read).
 pub trait LocalGraph: Send {
-    /// Returns the record of a node that exists. It has been checked for damage.
+    /// Returns the record of a node that exists, which may be [lean](crate::large_values). It has been checked for damage.
     fn node(&mut self, id: EntityId) -> Option<Arc<[u8]>>;
+
+    /// Returns what is stored under a key that holds large values, or the record of an edge.
+    fn stored_value(&mut self, key: &[u8]) -> Option<Arc<[u8]>>;
 
     fn halves(&mut self, list: HalvesOf, wanted: Wanted) -> Option<Halves>;
 

@@ -3,7 +3,8 @@
 //! This follows the postcard layout of [`record`](crate::record). It does not notice damage elsewhere in the record, so the
 //! record must have been checked before.
 
-use crate::record::{Error, FORMAT, PACKED_FORMAT, SHORT_FORMAT};
+use crate::large_values::{Digest, is_lean};
+use crate::record::{Error, FORMAT, LEAN_EDGE_FORMAT};
 use crate::value::ValueRef;
 
 /// The positions of some variants of [`ValueRef`].
@@ -13,14 +14,22 @@ const FLOAT: u8 = 3;
 const STRING: u8 = 4;
 const BYTES: u8 = 5;
 
+/// Fails with [`Error::LargeValue`] if a lean record has only a reference to the value.
 pub fn node_property<'a>(record: &'a [u8], key: &str) -> Result<Option<ValueRef<'a>>, Error> {
     let mut input = Input::of(record)?;
-    let found = input.has_label(None).and_then(|_| input.property(key));
-    found.ok_or_else(malformed)
+    input.has_label(None).ok_or_else(malformed)?;
+    input.checked_property(key, is_lean(record))
 }
 
+/// Returns the labels of a node in ascending order.
+pub fn labels(record: &[u8]) -> Result<Vec<&str>, Error> {
+    let labels = postcard::take_from_bytes(Input::of(record)?.0);
+    labels.map(|(labels, _)| labels).map_err(Error::Malformed)
+}
+
+/// Fails as [`node_property`] does.
 pub fn edge_property<'a>(record: &'a [u8], key: &str) -> Result<Option<ValueRef<'a>>, Error> {
-    Input::of(record)?.property(key).ok_or_else(malformed)
+    Input::of(record)?.checked_property(key, is_lean(record))
 }
 
 pub fn has_label(record: &[u8], label: &str) -> Result<bool, Error> {
@@ -38,7 +47,7 @@ impl<'a> Input<'a> {
     #[inline]
     fn of(record: &'a [u8]) -> Result<Self, Error> {
         match record.split_first() {
-            Some((&(FORMAT | PACKED_FORMAT | SHORT_FORMAT), body)) => Ok(Input(body)),
+            Some((&(FORMAT..=LEAN_EDGE_FORMAT), body)) => Ok(Input(body)),
             Some((format, _)) => Err(Error::UnknownFormat(*format)),
             None => Err(Error::Empty),
         }
@@ -64,6 +73,25 @@ impl<'a> Input<'a> {
             self.skip_value()?;
         }
         Some(None)
+    }
+
+    #[inline]
+    fn checked_property(&mut self, key: &str, is_lean: bool) -> Result<Option<ValueRef<'a>>, Error> {
+        match self.property(key) {
+            Some(None) if is_lean && self.has_reference(key).ok_or_else(malformed)? => Err(Error::LargeValue),
+            found => found.ok_or_else(malformed),
+        }
+    }
+
+    fn has_reference(&mut self, key: &str) -> Option<bool> {
+        for _ in 0..self.number()? {
+            if self.text()? == key.as_bytes() {
+                return Some(true);
+            }
+            self.number()?;
+            self.bytes(size_of::<Digest>())?;
+        }
+        Some(false)
     }
 
     fn value(&mut self) -> Option<ValueRef<'a>> {

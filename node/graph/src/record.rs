@@ -6,6 +6,10 @@
 //! Format 2 differs only in its [packed lists](PackedFloats). A commit converts to it from format level 2 on.
 //!
 //! Format 3 is format 2 without the content id at its end. Only [`Format::convert`] produces it.
+//!
+//! Format 4 is the [lean record](crate::large_values) of a node: format 3, followed by its references. Format 5 is such a record
+//! after a reader has joined it with its values. It has the layout of format 3, and is never stored. Format 6 is the lean record
+//! of an edge, and the locator that holds the values of that record.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -16,12 +20,16 @@ use crate::block::{edge_block, edge_block_in_place, node_block, node_block_in_pl
 use crate::cid::VersionCid;
 use crate::id::EntityId;
 use crate::key::Key;
+use crate::large_values::is_lean;
 use crate::value::{PackedFloats, Properties, PropertiesRef, Value, ValueRef};
 use crate::{key, limits};
 
 pub(crate) const FORMAT: u8 = 1;
 pub(crate) const PACKED_FORMAT: u8 = 2;
 pub(crate) const SHORT_FORMAT: u8 = 3;
+pub(crate) const LEAN_FORMAT: u8 = 4;
+pub(crate) const JOINED_FORMAT: u8 = 5;
+pub(crate) const LEAN_EDGE_FORMAT: u8 = 6;
 /// In formats 1 and 2, the record of a node or an edge ends with its content id.
 const CID_BYTES: usize = 32;
 /// A shorter record cannot have a list that is worth packing.
@@ -34,6 +42,8 @@ pub enum Format {
     Packed,
     /// Nothing in such a record shows damage, so it may be stored only in files that have checksums of their own.
     WithoutCid,
+    /// In addition, large values are stored beside their records.
+    Lean,
 }
 
 /// One version of a node.
@@ -76,7 +86,7 @@ pub struct Locator {
 pub enum Error {
     #[error("a record is empty")]
     Empty,
-    #[error("a record has format {0}, this version reads formats {FORMAT} to {SHORT_FORMAT}: upgrade this member")]
+    #[error("a record has format {0}, this version reads formats {FORMAT} to {LEAN_EDGE_FORMAT}: upgrade this member")]
     UnknownFormat(u8),
     #[error("a record is malformed")]
     Malformed(#[source] postcard::Error),
@@ -84,6 +94,8 @@ pub enum Error {
     TooLong(usize),
     #[error("a record is not what was written: its content has another id than it says")]
     Content,
+    #[error("a large property value is missing, or belongs to another version of its record")]
+    LargeValue,
     #[error("a key is not that of a node or an edge")]
     OtherKey,
 }
@@ -225,13 +237,18 @@ impl Locator {
 
 impl Format {
     /// Converts the value of a key before its commit. Values that are no records stay as they are.
+    ///
+    /// Large values stay in the record. [`Mutation::convert`](crate::operation::Mutation::convert) moves them.
     pub fn convert(self, key: &[u8], value: &mut Vec<u8>) {
-        if self != Format::Plain
-            && let Some(packed) = pack(key, value)
-        {
-            *value = packed;
+        let converted = match self {
+            Format::Plain => unpack_node(key, value),
+            Format::Packed | Format::WithoutCid | Format::Lean => pack(key, value),
+        };
+        if let Some(converted) = converted {
+            *value = converted;
         }
-        if self == Format::WithoutCid && (key::is_node(key) || key::is_out_half(key)) && stored_cid(value).is_some() {
+        let omits_cid = matches!(self, Format::WithoutCid | Format::Lean);
+        if omits_cid && key::is_record(key) && stored_cid(value).is_some() {
             value.truncate(value.len() - CID_BYTES);
             value[0] = SHORT_FORMAT;
         }
@@ -243,6 +260,7 @@ pub fn pack(key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
     if value.len() < MIN_BYTES_TO_PACK {
         return None;
     }
+    stored_cid(value)?;
     let is_node = key::is_node(key);
     let record = match is_node {
         true => RecordRef::of_node(value).ok()?,
@@ -252,15 +270,7 @@ pub fn pack(key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
     let cid = record.stored_cid?;
     let mut buffers = vec![Vec::new(); record.properties.iter().len()];
     let mut properties = record.properties;
-    let mut has_packed = false;
-    for (value, buffer) in properties.values_mut().zip(&mut buffers) {
-        if let ValueRef::List(list) = value
-            && let Some(floats) = PackedFloats::of(list, buffer)
-        {
-            *value = ValueRef::Floats(floats);
-            has_packed = true;
-        }
-    }
+    let has_packed = pack_lists(&mut properties, &mut buffers);
     let mut bytes = match is_node {
         _ if !has_packed => return None,
         true => encode(&(record.labels, properties, cid)),
@@ -268,6 +278,29 @@ pub fn pack(key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
     };
     bytes[0] = PACKED_FORMAT;
     Some(bytes)
+}
+
+/// Converts the record of a node from format 2 to format 1. Returns none for any other value.
+fn unpack_node(key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
+    (value.first() == Some(&PACKED_FORMAT)).then_some(())?;
+    match Key::decode(key) {
+        Ok(Key::Node(id)) => Some(NodeRecord::decode(id, value).ok()?.encode()),
+        Ok(_) | Err(_) => None,
+    }
+}
+
+/// Takes a buffer for each property. Returns whether it has packed a list.
+pub(crate) fn pack_lists<'a>(properties: &mut PropertiesRef<'a>, buffers: &'a mut [Vec<u8>]) -> bool {
+    let mut has_packed = false;
+    for (value, buffer) in properties.values_mut().zip(buffers) {
+        if let ValueRef::List(list) = value
+            && let Some(floats) = PackedFloats::of(list, buffer)
+        {
+            *value = ValueRef::Floats(floats);
+            has_packed = true;
+        }
+    }
+    has_packed
 }
 
 /// Returns whether the value of a key is a record that members below format level 3 cannot read.
@@ -284,19 +317,21 @@ pub fn content_id(key: &[u8], record: &[u8]) -> Result<VersionCid, Error> {
 }
 
 /// Compares two records of one entity without computing a content id. Each must have a content id, or have its lists packed.
+///
+/// A lean record differs from every whole one.
 pub fn have_same_content(one: &[u8], other: &[u8]) -> bool {
     fn fields(record: &[u8]) -> Option<&[u8]> {
         record.get(1..record.len() - stored_cid(record).map_or(0, |_| CID_BYTES))
     }
     match (stored_cid(one), stored_cid(other)) {
         (Some(one), Some(other)) => one == other,
-        _ => fields(one) == fields(other),
+        _ => is_lean(one) == is_lean(other) && fields(one) == fields(other),
     }
 }
 
 /// Returns a record in format 1 or 2, so that its receiver can check it.
 pub fn with_content_id<'a>(key: &[u8], bytes: &'a [u8]) -> Result<Cow<'a, [u8]>, Error> {
-    let Some(fields) = bytes.strip_prefix(&[SHORT_FORMAT]) else {
+    let Some((&(SHORT_FORMAT..=LEAN_EDGE_FORMAT), fields)) = bytes.split_first() else {
         return Ok(bytes.into());
     };
     let (cid, record) = RecordRef::at_key(key, bytes)?;
@@ -331,7 +366,8 @@ fn encode(record: &impl Serialize) -> Vec<u8> {
 
 fn decode_with_cid<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<(T, Option<VersionCid>), Error> {
     let (fields, cid) = match bytes.split_first().ok_or(Error::Empty)? {
-        (&SHORT_FORMAT, fields) => (fields, None),
+        (&(SHORT_FORMAT | JOINED_FORMAT), fields) => (fields, None),
+        (&(LEAN_FORMAT | LEAN_EDGE_FORMAT), _) => return Err(Error::LargeValue),
         (&(FORMAT | PACKED_FORMAT), body) => {
             let cut_short = Error::Malformed(postcard::Error::DeserializeUnexpectedEnd);
             let (fields, digest) = body.split_last_chunk().ok_or(cut_short)?;
@@ -342,7 +378,7 @@ fn decode_with_cid<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<(T, Option
     Ok((decode_all(fields)?, cid))
 }
 
-fn decode_all<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Result<T, Error> {
+pub(crate) fn decode_all<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Result<T, Error> {
     match postcard::take_from_bytes(body).map_err(Error::Malformed)? {
         (record, []) => Ok(record),
         (_, rest) => Err(Error::TooLong(rest.len())),
@@ -502,11 +538,11 @@ mod tests {
     #[test]
     fn an_unknown_format_says_what_to_do() {
         let mut bytes = record().encode();
-        bytes[0] = 4;
+        bytes[0] = 7;
         let error = NodeRecord::decode(EntityId::for_node(1), &bytes).unwrap_err();
         assert_eq!(
             error.to_string(),
-            "a record has format 4, this version reads formats 1 to 3: upgrade this member"
+            "a record has format 7, this version reads formats 1 to 6: upgrade this member"
         );
     }
 

@@ -3,6 +3,7 @@
 use crate::block::{edge_block_in_place, node_block_in_place};
 use crate::cid::VersionCid;
 use crate::key::{self, Key};
+use crate::large_values::{self, LeanRecord, LoadedLocator};
 use crate::read::Error;
 use crate::record::{self, Locator, RecordRef};
 
@@ -39,6 +40,27 @@ pub fn check(key: &[u8], value: &[u8]) -> Result<(), Error> {
         Ok(Key::In { .. } | Key::Label { .. } | Key::Receipt { .. }) | Err(key::Error::UnknownKind(_)) => Ok(()),
         Err(error) => Err(error.into()),
     }
+}
+
+/// Does the same for a pair as it lies in the store. Unlike an answer, that can be a lean record or a large value.
+pub fn check_stored(key: &[u8], value: &[u8]) -> Result<(), Error> {
+    let checked = if key::is_large_value(key) {
+        large_values::check_value(value)
+    } else if large_values::is_stored_lean(value) && key::is_record(key) {
+        let is_right = |record: LeanRecord| large_values::is_lean(value) && record.is_of_edge == key::is_out_half(key);
+        LeanRecord::at(key, value).and_then(|record| is_right(record).then_some(()).ok_or(record::Error::Content))
+    } else if large_values::is_lean(value) && key::is_locator(key) {
+        let check_values = |loaded: LoadedLocator| {
+            loaded
+                .values
+                .iter()
+                .try_for_each(|value| large_values::check_value(value))
+        };
+        LoadedLocator::of(value).and_then(check_values)
+    } else {
+        return check(key, value);
+    };
+    checked.map_err(|source| Error::record(key, source))
 }
 
 fn same(stored: Option<VersionCid>, block: impl FnOnce() -> Vec<u8>) -> Result<(), record::Error> {

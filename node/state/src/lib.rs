@@ -14,6 +14,7 @@
 //! | timestamp | a u64 from the meta group's oracle; a snapshot is the timestamp a transaction reads at |
 
 pub mod ids;
+pub mod known_ranges;
 pub mod kv;
 pub mod machine;
 pub mod meta;

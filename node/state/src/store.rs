@@ -10,6 +10,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use crate::ids::Timestamp;
+use crate::known_ranges::{KnownRange, RangeKind};
 use crate::kv::{kind_of, kind_position};
 
 /// The disk failed or holds something unreadable. The replica stops; nothing is retried.
@@ -136,6 +137,14 @@ pub trait Read {
     fn keep_extract(&self, _scope: Scope, _subject: &[u8], _extract: Extract, _admit: Admit) -> bool {
         false
     }
+
+    /// Returns the first known range that overlaps `from <= key < to`, holds for this view, and has no version above `up_to`.
+    fn next_known_range(&self, _kind: RangeKind, _from: &[u8], _to: &[u8], _up_to: Timestamp) -> Option<KnownRange> {
+        None
+    }
+
+    /// Offers what a scan of this view has found for later scans.
+    fn keep_known_range(&self, _kind: RangeKind, _range: KnownRange) {}
 
     /// Returns the replica's cache for searches, and the step that this view shows.
     fn search_cache(&self) -> Option<(&dyn SearchCache, u64)> {

@@ -11,7 +11,7 @@ use crate::archive::released_program;
 use crate::clients::{Clients, Content, Written};
 use crate::cluster::{Cluster, MEMBERS, has_blocks, healthy};
 use crate::releases::{FOURTH, THIRD, this_build};
-use crate::upgrade::{INDEX, assert_indexed, await_window, back_up, finish};
+use crate::upgrade::{INDEX, assert_indexed, await_window, back_up, finish_with_large_values};
 use crate::{documents, shop};
 
 /// The user of the writer and the reader.
@@ -60,7 +60,7 @@ fn members_of_level_2_are_rolled_to_this_build_and_back_and_finished_under_a_wri
 
         roll(&mut cluster, &this_build(), &clients).await;
         await_window(&cluster, 2).await;
-        finish(&cluster).await;
+        finish_with_large_values(&cluster).await;
         let written = clients.end().await;
         written.assert_stored(&cluster.client()).await;
         assert_indexed(&cluster, "neo4j", &written).await;
@@ -130,7 +130,7 @@ fn members_of_level_3_are_rolled_to_this_build_and_back_and_finished_with_databa
 
         roll(&mut cluster, &this_build(), &clients).await;
         await_window(&cluster, 3).await;
-        finish(&cluster).await;
+        finish_with_large_values(&cluster).await;
         let written = clients.end().await;
         written.assert_stored(&cluster.client_as(clerk)).await;
         assert_indexed(&cluster, shop::DATABASE, &written).await;

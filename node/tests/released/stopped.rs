@@ -10,7 +10,7 @@ use crate::archive::released_program;
 use crate::clients::{Clients, Content, Written};
 use crate::cluster::Cluster;
 use crate::releases::{FIRST, SECOND, this_build};
-use crate::upgrade::{INDEX, assert_indexed, await_window, back_up, finish};
+use crate::upgrade::{INDEX, assert_indexed, await_window, back_up, finish_with_large_values};
 
 #[test]
 fn members_of_level_0_are_stopped_for_an_upgrade_a_rollback_and_a_finished_upgrade() {
@@ -101,7 +101,7 @@ async fn upgrade_for_good(cluster: &mut Cluster, level: u32, written: Written) {
     cluster.replace_all(&this_build()).await;
     await_window(cluster, level).await;
     let clients = Clients::start(|| cluster.client(), Content::Number, written);
-    finish(cluster).await;
+    finish_with_large_values(cluster).await;
     until("the index is accepted", || cluster.rows(INDEX)).await;
     let written = clients.end().await;
     written.assert_stored(&cluster.client()).await;

@@ -27,6 +27,25 @@ pub async fn finish(cluster: &Cluster) {
     crate::cluster::has_blocks(&cluster.client()).await;
 }
 
+/// Does the same as [`finish`], and checks that large values in the formats of the earlier level stay whole when a write converts them.
+pub async fn finish_with_large_values(cluster: &Cluster) {
+    let values =
+        "{text: reduce(text = '', x IN range(1, 500) | text + 'word'), embedding: [x IN range(1, 300) | x / 7.0]}";
+    let create = format!("CREATE (n:Large {values})-[:LARGE {values}]->(n)");
+    let pattern = "MATCH (n:Large)-[r]->()";
+    let read = format!("{pattern} RETURN n.text, n.embedding, r.text, r.embedding");
+    cluster.rows(&create).await.unwrap();
+    let before = cluster.rows(&read).await.unwrap();
+    assert_eq!(before[0]["r.embedding"][6], 1.0);
+    finish(cluster).await;
+    for rank in 1..=2 {
+        let update = format!("{pattern} SET n.rank = {rank}, r.rank = {rank}");
+        until("a write", || cluster.rows(&update)).await;
+        assert_eq!(cluster.rows(&read).await.unwrap(), before);
+    }
+    cluster.rows(&format!("{pattern} DETACH DELETE n")).await.unwrap();
+}
+
 /// Repeats `kotoba upgrade COMMAND` until a field of its result has a value, and returns that result.
 async fn until_printed(cluster: &Cluster, command: &str, field: &str, wanted: Value) -> Value {
     until(&format!("{field} to be {wanted}"), || async {

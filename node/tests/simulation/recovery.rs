@@ -12,8 +12,8 @@ use kotoba_proto::v1::{MemberState, ReplicaRole};
 use kotoba_simulator::{elapsed, trace};
 use kotoba_state::kv::{has_intents, version_floor};
 
-use crate::clients::Clients;
 use crate::clients::session::Session;
+use crate::clients::{Clients, application};
 use crate::model::{Graph, LARGE_PARTS, Step};
 
 pub const RECOVERY_TIME: Duration = Duration::from_secs(120);
@@ -169,7 +169,17 @@ pub async fn check_stored_data(cluster: &Cluster, graph: &Graph, committed_write
         (LARGE_PARTS * graph.large_writes).to_string(),
         "a commit in pieces is not atomic"
     );
+    for statement in application::READS {
+        let rows = answer(&statement.replace("$n", "0"));
+        assert!(
+            rows.split("; ").all(|row| ["", "true"].contains(&row)),
+            "{statement}: {rows}"
+        );
+    }
     cluster.agree().await;
+    for member in remaining_members(cluster) {
+        cluster.check_large_values(member);
+    }
 }
 
 fn remaining_members(cluster: &Cluster) -> Vec<u64> {

@@ -43,7 +43,9 @@ impl Consumer {
     pub fn catch_up(&mut self) -> Result<(), Failure> {
         let statement = format!(
             "CALL db.cdc.query($n) YIELD id, txId, seq, event WITH *, event.state.after.properties AS after \
-             RETURN id, txId, seq, event.labels[0], after.number, after.key, after.values LIMIT {BATCH_ROWS}"
+             RETURN id, txId, seq, event.labels[0], after.number, after.key, after.values, \
+             all(state IN [event.state.before.properties, after] WHERE state.version IS NULL OR \
+             coalesce(state.text STARTS WITH 'word' + state.version + ' ', false)) LIMIT {BATCH_ROWS}"
         );
         loop {
             let rows = self.session.run(&statement, self.position.clone())?;
@@ -57,7 +59,12 @@ impl Consumer {
         }
     }
 
-    fn take(&mut self, [position, timestamp, sequence, label, number, key, values]: [Value; 7]) {
+    fn take(&mut self, [position, timestamp, sequence, label, number, key, values, is_whole]: [Value; 8]) {
+        assert_eq!(
+            is_whole,
+            Value::Boolean(true),
+            "an event lacks the text of its document"
+        );
         let stream = &mut self.clients.history.lock().unwrap().stream;
         let timestamp = integer(&timestamp);
         if stream.last().is_none_or(|commit| commit.timestamp < timestamp) {

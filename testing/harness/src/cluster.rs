@@ -23,6 +23,7 @@ use tonic::transport::Channel;
 use crate::clock::TestClock;
 use crate::disks::{copy, copy_crash_image, replica_directories};
 use crate::host::{Addresses, Host};
+use crate::large_values;
 use crate::links::Links;
 use crate::settings::Pace;
 use crate::volumes::{RESERVE_BYTES, TestVolume};
@@ -53,6 +54,7 @@ pub struct StartOptions {
     pub is_read_replica: bool,
     pub peers: Vec<String>,
     pub algorithm_memory_bytes: Option<usize>,
+    pub query_memory_bytes: Option<usize>,
     pub inside_names: Vec<String>,
 }
 
@@ -174,9 +176,12 @@ impl Cluster {
 
     pub fn config(&self, number: u64) -> Config {
         let place = &self.places[&number];
-        let of_pace = self
+        let mut of_pace = self
             .pace
             .config(&place.data_dir, &format!("member-{number}"), place.zone, &self.links);
+        if let Some(bytes) = place.options.query_memory_bytes {
+            (of_pace.queries.memory_bytes, of_pace.queries.is_memory_fixed) = (bytes, true);
+        }
         Config {
             inside_names: place.options.inside_names.clone(),
             algorithm_memory_bytes: place
@@ -537,6 +542,14 @@ impl Cluster {
         for partition in partitions {
             until("equal replicas", || async { self.compare(partition) }).await;
         }
+    }
+
+    /// Checks that the replicas of a member have exactly the large values that their records refer to. Returns their number.
+    pub fn check_large_values(&self, member: u64) -> usize {
+        let replicas = self.running(member).partitions.all().into_iter();
+        replicas
+            .map(|(_, local)| large_values::check(&local.group.view().unwrap()))
+            .sum()
     }
 
     fn compare(&self, partition: PartitionId) -> Result<(), String> {

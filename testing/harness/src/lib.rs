@@ -13,6 +13,7 @@ pub mod comparison;
 pub mod disks;
 pub mod graph;
 pub mod host;
+mod large_values;
 pub mod ledger;
 pub mod links;
 pub mod member;

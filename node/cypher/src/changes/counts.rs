@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use kotoba_graph::count::Counted;
-use kotoba_graph::record::RecordRef;
+use kotoba_graph::pick;
 
 use super::{Changes, damaged};
 use crate::error::Result;
@@ -22,7 +22,7 @@ impl Changes {
         for change in self.nodes.values() {
             for (record, difference) in [(&change.stored, -1), (&change.current, 1)] {
                 let Some(record) = record else { continue };
-                for label in RecordRef::of_node(record).map_err(damaged)?.labels {
+                for label in pick::labels(record).map_err(damaged)? {
                     *differences.entry(label.to_owned()).or_default() += difference;
                 }
             }

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::mem;
 
 use bytes::Bytes;
-use kotoba_graph::key;
 use kotoba_graph::schema::Schema;
+use kotoba_graph::{key, pick};
 
-use super::{Changes, Entity};
+use super::{Changes, Entity, damaged};
 use crate::error::Result;
 
 impl Changes {
@@ -23,14 +23,15 @@ impl Changes {
 
     /// Returns the keys that were written since the last call. Labels and index entries are among them.
     pub fn take_written_keys(&mut self) -> Result<Vec<Vec<u8>>> {
-        let nodes = self.nodes.iter_mut().map(|(id, change)| (Entity::Node(*id), change));
-        let edges = self
-            .edges
-            .values_mut()
-            .map(|(edge, change)| (Entity::Edge(edge.clone()), change));
         let mut written = Vec::new();
-        for (entity, change) in nodes.chain(edges) {
-            if mem::replace(&mut change.is_reported, true) || change.is_void() {
+        for entity in mem::take(&mut self.unreported) {
+            let change = match &entity {
+                Entity::Node(id) => self.nodes.get_mut(id),
+                Entity::Edge(edge) => self.edges.get_mut(&edge.id).map(|(_, change)| change),
+            };
+            let change = change.expect("no change is ever removed");
+            change.is_reported = true;
+            if change.is_void() {
                 continue;
             }
             let before = keys_beside_record(&self.schema, &entity, &change.stored)?;
@@ -53,9 +54,8 @@ fn keys_beside_record(
         return Ok(BTreeSet::new());
     };
     let mut keys: BTreeSet<_> = match entity {
-        Entity::Node(id) => entity
-            .decode(record)?
-            .labels
+        Entity::Node(id) => pick::labels(record)
+            .map_err(damaged)?
             .iter()
             .map(|label| (key::label(label, *id), Vec::new()))
             .collect(),

@@ -1,5 +1,6 @@
 //! What a transaction has written so far. Its own reads look here before they look at the store, and its commit writes the difference.
 
+mod added_nodes;
 mod claims;
 mod counts;
 mod locks;
@@ -11,11 +12,14 @@ use bytes::Bytes;
 use kotoba_graph::cid::VersionCid;
 use kotoba_graph::id::EntityId;
 use kotoba_graph::key::{self, SlotRange};
-use kotoba_graph::operation::{Condition, ConditionKind, Indexing, Mutation, Overlay, Stored};
+use kotoba_graph::large_values::{self, LeanRecord, Reference, is_lean, is_stored_lean};
+use kotoba_graph::operation::{Condition, ConditionKind, Indexing, Mutation, Overlay, Stored, Write, write_node};
+use kotoba_graph::pick;
 use kotoba_graph::record::{self, EdgeRecord, NodeRecord, RecordRef};
 use kotoba_graph::schema::Schema;
 use kotoba_graph::value::Properties;
 
+use self::added_nodes::AddedNodes;
 pub use self::claims::{Claim, Taken};
 use crate::datum::{Datum, Edge};
 use crate::error::{Error, ErrorKind, Result};
@@ -31,6 +35,9 @@ pub struct Changes {
     edges: BTreeMap<EntityId, (Arc<Edge>, Change)>,
     /// By both their ends; those that were deleted again, too.
     created_edges: BTreeMap<EntityId, Vec<Arc<Edge>>>,
+    added_nodes: AddedNodes,
+    /// The entities that were written since [`Changes::take_written_keys`] last ran.
+    unreported: Vec<Entity>,
     schema: Arc<Schema>,
     /// The entries that the current records here have in that schema, without their slots.
     entries: BTreeMap<Vec<u8>, Entity>,
@@ -53,6 +60,8 @@ struct Change {
     current: Option<Bytes>,
     /// Whether [`Changes::take_written_keys`] has returned the keys of the current record.
     is_reported: bool,
+    /// Whether the large values that the commit will read are counted in [`Changes::bytes`].
+    counts_large_values: bool,
 }
 
 impl Change {
@@ -163,6 +172,36 @@ impl Entity {
         }
     }
 
+    /// Also takes a lean record.
+    pub fn decode_lean<'a>(&self, record: &'a [u8]) -> Result<LeanRecord<'a>> {
+        LeanRecord::of_kind(matches!(self, Entity::Edge(_)), record).map_err(damaged)
+    }
+
+    pub fn edge_type(&self) -> Option<&str> {
+        match self {
+            Entity::Node(_) => None,
+            Entity::Edge(edge) => Some(&edge.locator.edge_type),
+        }
+    }
+
+    /// Does the same as [`Entity::encode`], and keeps some large values of the stored record unless a property replaces them.
+    pub fn encode_lean(
+        &self,
+        labels: BTreeSet<String>,
+        mut properties: Properties,
+        mut references: Vec<Reference>,
+    ) -> Result<Bytes> {
+        large_values::keep_unchanged(&mut references, &mut properties);
+        if references.is_empty() {
+            return self.encode(labels, properties);
+        }
+        let record = match self {
+            Entity::Node(id) => large_values::encode_node(*id, &labels, properties, references)?,
+            Entity::Edge(edge) => large_values::encode_edge(edge.id, &edge.locator, properties, references)?,
+        };
+        Ok(record.into_boxed_slice().into())
+    }
+
     pub fn content_id(&self, record: &[u8]) -> Result<VersionCid> {
         record::content_id(&self.key(), record).map_err(damaged)
     }
@@ -173,7 +212,7 @@ impl Entity {
             Entity::Node(id) => NodeRecord::new(*id, labels, properties)?.encode(),
             Entity::Edge(edge) => EdgeRecord::new(edge.id, &edge.locator, properties)?.encode(),
         };
-        // A statement decodes a changed record several times. The commit encodes it again for the cluster's format level.
+        // A statement decodes a changed record several times. The commit converts it for the cluster's format level.
         let record = record::pack(&self.key(), &record).unwrap_or(record);
         Ok(record.into_boxed_slice().into())
     }
@@ -264,7 +303,7 @@ impl Changes {
     }
 
     /// Returns the stored nodes or edges that the transaction has changed or deleted, in ascending order.
-    pub(crate) fn changed_stored_ids(&self, of_edges: bool) -> Vec<EntityId> {
+    pub fn changed_stored_ids(&self, of_edges: bool) -> Vec<EntityId> {
         let if_stored = |id: &EntityId, change: &Change| change.stored.as_ref().map(|_| *id);
         match of_edges {
             true => Vec::from_iter(self.edges.iter().filter_map(|(id, (_, change))| if_stored(id, change))),
@@ -314,28 +353,6 @@ impl Changes {
         self.created_edges.get(&node).map_or(&[], Vec::as_slice)
     }
 
-    pub(crate) fn changed_nodes(&self) -> usize {
-        self.nodes.len()
-    }
-
-    /// Whether a node that the store lists under a label, or among all, has left that list.
-    pub(crate) fn hides(&self, node: EntityId, label: Option<&str>) -> bool {
-        self.nodes
-            .get(&node)
-            .is_some_and(|change| !is_listed(change.current.as_ref(), label))
-    }
-
-    /// The nodes that have joined that list.
-    pub(crate) fn added_nodes(&self, label: Option<&str>) -> impl Iterator<Item = EntityId> {
-        let is_added = move |change: &Change| {
-            is_listed(change.current.as_ref(), label) && !is_listed(change.stored.as_ref(), label)
-        };
-        self.nodes
-            .iter()
-            .filter(move |(_, change)| is_added(change))
-            .map(|(id, _)| *id)
-    }
-
     /// Replaces the record that the transaction has seen. None before is a creation, and none after a deletion.
     pub(crate) fn write(&mut self, entity: &Entity, before: Option<Bytes>, after: Option<Bytes>) {
         let length = |record: &Option<Bytes>| record.as_ref().map_or(0, Bytes::len);
@@ -344,7 +361,8 @@ impl Changes {
             Change {
                 stored: before.clone(),
                 current: None,
-                is_reported: false,
+                is_reported: true,
+                counts_large_values: false,
             }
         };
         let change = match entity {
@@ -362,7 +380,20 @@ impl Changes {
         };
         self.bytes = self.bytes + length(&after) - length(&change.current);
         let replaced = std::mem::replace(&mut change.current, after.clone());
-        change.is_reported = false;
+        if std::mem::replace(&mut change.is_reported, false) {
+            self.unreported.push(entity.clone());
+        }
+        if let Entity::Node(id) = entity {
+            self.added_nodes.note_written(*id, change);
+        }
+        if let Some(stored) = change.stored.as_deref().filter(|stored| is_lean(stored))
+            && !change.counts_large_values
+            && self.schema.needs_large_values(&entity.key(), stored, after.as_deref())
+        {
+            // The commit holds the whole record before and after the change.
+            self.bytes += 2 * large_values::referenced_bytes(stored);
+            change.counts_large_values = true;
+        }
         // Programs for Neo4j take a lock by setting a property and removing it again.
         if after.is_some() && replaced.is_some() && change.is_void() && !has_same_content(&replaced, &after) {
             self.lock(entity);
@@ -406,21 +437,29 @@ impl Changes {
 
     /// With the nodes that have to exist for it. What is as it was is not written.
     fn into_mutation(self) -> Result<Mutation> {
-        let (mut writes, mut ends) = (BTreeMap::new(), BTreeSet::new());
+        let (mut mutation, mut ends) = (Mutation::default(), BTreeSet::new());
         for (id, change) in self.nodes.iter().filter(|(_, change)| !change.is_void()) {
-            let node = |record: &Option<Bytes>| {
-                let decoded = record.as_deref().map(|record| NodeRecord::decode(*id, record));
-                decoded.transpose().map_err(damaged)
-            };
-            let mut overlay = Overlay::default();
-            overlay.load_node(*id, node(&change.stored)?);
-            match node(&change.current)? {
-                Some(record) => overlay.put_node(*id, record),
-                None => overlay.delete_node(*id),
+            let before = change.stored.as_deref().map(pick::labels).transpose();
+            let after = change
+                .current
+                .as_deref()
+                .map(|record| Ok((pick::labels(record)?, record.to_vec())));
+            let (before, after) = (before.map_err(damaged)?, after.transpose().map_err(damaged)?);
+            write_node(*id, before, after, &mut mutation.writes);
+            if change.stored.as_deref().is_some_and(is_stored_lean) {
+                mutation.note_replaced(key::node(*id), change.stored.as_ref());
             }
-            writes.extend(overlay.writes());
         }
         for (id, (edge, change)) in self.edges.into_iter().filter(|(_, (_, change))| !change.is_void()) {
+            if change.stored.as_deref().is_some_and(is_stored_lean) {
+                mutation.note_replaced(edge.locator.out_half(id), change.stored.as_ref());
+            }
+            if let Some(lean) = change.current.as_deref().filter(|record| is_lean(record)) {
+                mutation
+                    .writes
+                    .insert(edge.locator.out_half(id), Write::Put(lean.to_vec()));
+                continue;
+            }
             let (mut overlay, locator) = (Overlay::default(), edge.locator.clone());
             match change
                 .current
@@ -441,7 +480,7 @@ impl Changes {
                     }
                 }
             }
-            writes.extend(overlay.writes());
+            mutation.writes.extend(overlay.writes());
         }
         // A node that is changed here was read, and the commit checks what was read.
         let required = ends.into_iter().filter(|id| !self.nodes.contains_key(id));
@@ -452,16 +491,7 @@ impl Changes {
             operation: 0,
             id,
         });
-        Ok(Mutation {
-            writes,
-            conditions: conditions.collect(),
-            results: Vec::new(),
-        })
+        mutation.conditions = conditions.collect();
+        Ok(mutation)
     }
-}
-
-/// The records here were all decoded or encoded before.
-fn is_listed(record: Option<&Bytes>, label: Option<&str>) -> bool {
-    let has = |record, label| RecordRef::of_node(record).is_ok_and(|record| record.labels.contains(&label));
-    record.is_some_and(|record| label.is_none_or(|label| has(record, label)))
 }

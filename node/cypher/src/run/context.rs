@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use bytes::Bytes;
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key::SlotRange;
+use kotoba_graph::large_values::is_lean;
 use kotoba_graph::limits::NEEDS_UPGRADE;
 use kotoba_graph::read::{self, Answer, Pair, Read};
 use kotoba_graph::schema::Schema;
@@ -17,7 +18,7 @@ use kotoba_graph::value::{Properties, Value};
 use super::batches::Exchange;
 use super::cursor::FragmentExchange;
 use super::evaluate::TestedLists;
-use super::fetch::EdgeRecords;
+use super::fetch::{EdgeRecords, edge_record_alone};
 use super::join::until;
 use super::local::{Local, Section};
 use super::packed_edge::EdgeTypes;
@@ -309,8 +310,21 @@ impl Context {
         }
     }
 
-    /// None where the entity does not exist.
+    /// Returns the whole record, or none if the entity does not exist.
     pub async fn record(&self, entity: &Entity) -> Result<Option<Bytes>> {
+        self.record_with(entity, None).await
+    }
+
+    /// Returns a record that may lack the large values whose properties are not named.
+    pub async fn record_with(&self, entity: &Entity, names: Option<&[String]>) -> Result<Option<Bytes>> {
+        match self.lean_record(entity).await? {
+            Some(lean) if is_lean(&lean) => Box::pin(self.join(entity, &lean, names)).await.map(Some),
+            whole => Ok(whole),
+        }
+    }
+
+    /// Returns a record that may be [lean](kotoba_graph::large_values).
+    pub async fn lean_record(&self, entity: &Entity) -> Result<Option<Bytes>> {
         let changed = match entity.id().virtual_number() {
             Some(number) => Some(lock(&self.virtual_graph).record(number)),
             None => lock(&self.changes).record(entity),
@@ -329,6 +343,10 @@ impl Context {
     fn local_record(&self, section: &mut Section, entity: &Entity) -> Option<Bytes> {
         match entity {
             Entity::Node(id) => section.node(*id).map(Bytes::from_owner),
+            // A write of the edge would drop its list from the cache again.
+            Entity::Edge(edge) if self.plan.writes && section.graph()?.has_slot(edge.id.slot()) => {
+                edge_record_alone(self, section, edge).map(Bytes::from_owner)
+            }
             Entity::Edge(edge) => {
                 let edge = self.edge_types.pack(edge.id, &edge.locator);
                 EdgeRecords::default()
@@ -340,7 +358,15 @@ impl Context {
 
     /// Fails if this transaction has deleted the entity. One that [is gone](Self::is_gone) has no labels and no properties.
     pub async fn live_record(&self, entity: &Entity) -> Result<Bytes> {
-        match self.record(entity).await? {
+        match self.live_lean_record(entity).await? {
+            lean if is_lean(&lean) => Box::pin(self.join(entity, &lean, None)).await,
+            whole => Ok(whole),
+        }
+    }
+
+    /// Does the same as [`Context::live_record`], but the record may be lean.
+    pub async fn live_lean_record(&self, entity: &Entity) -> Result<Bytes> {
+        match self.lean_record(entity).await? {
             Some(record) => Ok(record),
             None if self.is_gone(entity).await? => entity.encode(BTreeSet::new(), Properties::new()),
             None => Err(entity.is_deleted()),
@@ -350,7 +376,7 @@ impl Context {
     /// Whether an earlier batch of `IN TRANSACTIONS`, or another client, has deleted an entity since the statement found it.
     pub async fn is_gone(&self, entity: &Entity) -> Result<bool> {
         let has_batches = lock(&self.batch).has_begun;
-        Ok(has_batches && !self.is_deleted(entity) && self.record(entity).await?.is_none())
+        Ok(has_batches && !self.is_deleted(entity) && self.lean_record(entity).await?.is_none())
     }
 
     /// See [`Run::reads_input_of_batches`](super::Run::reads_input_of_batches).

@@ -7,6 +7,7 @@ use std::mem;
 use std::sync::Arc;
 
 use kotoba_graph::id::EntityId;
+use kotoba_graph::large_values::referenced_bytes;
 use kotoba_graph::local::{Halves, HalvesOf, MIN_PREFETCHED_NODES, PREFETCHED_NODES, Wanted};
 
 use super::adjacency::SHORT_LIST;
@@ -15,7 +16,7 @@ use super::context::Context;
 use super::deferred_reads::{ListRead, Reach};
 use super::local::{MAX_FETCHES, Section};
 use super::packed_edge::{PackedEdge, TypeNumber};
-use crate::datum::Datum;
+use crate::datum::{Datum, Edge};
 use crate::error::Result;
 
 /// A larger record is not held for the other expressions of an operator.
@@ -131,12 +132,12 @@ impl Fetched {
     }
 }
 
-/// `of_other` is applied to the subjects that are not nodes, and returns none to miss one.
+/// `of_other` is applied to the subjects that are not nodes. Both functions return none to miss a subject. A record may be lean.
 pub async fn of_nodes(
     context: &Context,
     subjects: &[Datum],
     mut kept: Option<KeptRecords<'_>>,
-    of_record: impl Fn(&[u8]) -> Result<Datum>,
+    of_record: impl Fn(&[u8]) -> Option<Result<Datum>>,
     of_other: impl Fn(&Datum) -> Option<Result<Datum>>,
 ) -> Result<Fetched> {
     let mut found = Fetched::of(subjects.len());
@@ -216,17 +217,17 @@ fn from_node(
     section: &mut Section,
     node: EntityId,
     place: Option<&mut KeptRecord>,
-    of_record: impl Fn(&[u8]) -> Result<Datum>,
+    of_record: impl Fn(&[u8]) -> Option<Result<Datum>>,
     read: impl FnOnce(&mut Section) -> Option<Arc<[u8]>>,
 ) -> Option<Result<Datum>> {
     if let Some(Some(record)) = &place {
         section.units += 1;
-        return Some(of_record(record));
+        return of_record(record);
     }
     if let Some(changed) = section.changes.node_record(node) {
         let record = changed?;
         section.units += 1 + record.len() / BYTES_PER_UNIT;
-        return Some(of_record(record));
+        return of_record(record);
     }
     let record = read(section)?;
     section.units += record.len() / BYTES_PER_UNIT;
@@ -234,13 +235,14 @@ fn from_node(
     if let Some(place) = place.filter(|_| record.len() <= MAX_KEPT_BYTES) {
         *place = Some(record);
     }
-    Some(value)
+    value
 }
 
+/// `of_record` returns none to miss an edge. A record may be lean.
 pub async fn of_edges(
     context: &Context,
     edges: &[PackedEdge],
-    of_record: impl Fn(&[u8]) -> Result<Datum>,
+    of_record: impl Fn(&[u8]) -> Option<Result<Datum>>,
 ) -> Result<Fetched> {
     let mut found = Fetched::of(edges.len());
     let mut records = EdgeRecords::default();
@@ -249,7 +251,7 @@ pub async fn of_edges(
         let has_sibling = edges.get(index + 1).is_some_and(|next| next.source == edge.source);
         let record = records.get(context, section, edge, has_sibling);
         section.units += 1 + record.map_or(0, <[u8]>::len) / BYTES_PER_UNIT;
-        record.map(&of_record)
+        record.and_then(&of_record)
     };
     while found.values.len() < edges.len() {
         let fill = |section: &mut Section| {
@@ -312,15 +314,27 @@ impl EdgeRecords {
             self.list = (halves.is_some() || !section.is_fetching()).then_some((edge.source, halves));
         }
         let record = self.list.as_ref()?.1.as_ref()?.record(edge.target, edge.id)?;
-        context.note_record(record.len());
-        section.list_halves(ListRead {
-            node: edge.source,
-            is_out: true,
-            edge_type: edge.edge_type,
-            reach: Reach::OwnType,
-            to: Some(edge.target),
-            keys: 1,
-        });
+        context.note_record(record.len() + referenced_bytes(record));
+        list_read_of_record(section, edge);
         Some(record)
     }
+}
+
+/// Returns the stored record of an edge, without loading the list of its source.
+pub fn edge_record_alone(context: &Context, section: &mut Section, edge: &Edge) -> Option<Arc<[u8]>> {
+    let record = section.stored_value(&edge.locator.out_half(edge.id))?;
+    context.note_record(record.len() + referenced_bytes(&record));
+    list_read_of_record(section, context.edge_types.pack(edge.id, &edge.locator));
+    Some(record)
+}
+
+fn list_read_of_record(section: &mut Section, edge: PackedEdge) {
+    section.list_halves(ListRead {
+        node: edge.source,
+        is_out: true,
+        edge_type: edge.edge_type,
+        reach: Reach::OwnType,
+        to: Some(edge.target),
+        keys: 1,
+    });
 }

@@ -9,6 +9,7 @@ use std::sync::{Arc, MutexGuard};
 
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key;
+use kotoba_graph::large_values::referenced_bytes;
 use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Stretch, Wanted, WantedChunk};
 use kotoba_graph::read::Read;
 
@@ -208,11 +209,17 @@ impl Section<'_> {
             return None;
         }
         let record = self.read(id.slot(), read)?;
-        self.context.note_record(record.len());
+        // A later operator may need the whole record.
+        self.context.note_record(record.len() + referenced_bytes(&record));
         if self.local.lists_reads {
             self.local.plain_reads.nodes.push(id);
         }
         Some(record)
+    }
+
+    /// The read is not listed. A large value needs no entry, because each of its writes also writes its record.
+    pub fn stored_value(&mut self, key: &[u8]) -> Option<Arc<[u8]>> {
+        self.read(slot_of(key), |graph| graph.stored_value(key))
     }
 
     /// Returns true if a key is known to exist, and lists the read.

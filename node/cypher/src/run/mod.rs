@@ -19,6 +19,7 @@ mod fetch;
 mod gds;
 mod group;
 mod join;
+mod large_values;
 mod local;
 mod native;
 mod neighbours;

@@ -154,7 +154,7 @@ async fn before_delete(context: &Context, targets: &[Expr], batch: &Batch) -> Re
         .await?;
     let targets = Vec::from_iter(columns.iter().flat_map(|values| values.as_slice()));
     let read = async |entity: Entity| match entity {
-        Entity::Node(_) => context.record(&entity).await.map(drop),
+        Entity::Node(_) => context.lean_record(&entity).await.map(drop),
         Entity::Edge(_) => context.is_gone(&entity).await.map(drop),
     };
     join(targets.iter().filter_map(|target| Entity::of(target)).map(read)).await?;

@@ -295,7 +295,11 @@ async fn insert(context: &Context, entity: &Entity, labels: BTreeSet<String>, pr
     write(context, entity, None, entity.encode(labels, properties)?).await
 }
 
-async fn write(context: &Context, entity: &Entity, before: Option<Bytes>, after: Bytes) -> Result<()> {
+async fn write(context: &Context, entity: &Entity, before: Option<Bytes>, mut after: Bytes) -> Result<()> {
+    // The transaction's own lookups need the entries of its records.
+    if context.schema.orders_by_large_value(entity.edge_type(), &after) {
+        after = Box::pin(context.join(entity, &after, None)).await?;
+    }
     context.work(UNITS_OF_A_WRITE + after.len() / 32).await;
     context.write(entity, before, Some(after))
 }
@@ -323,7 +327,7 @@ async fn assign(context: &Context, assignments: &[Assignment], rows: &mut [Row])
                 if matches!(change, Change::Entries(_)) && values.keys().any(|key| is_name_of_lock(key)) {
                     context.lock_entity(&entity)?;
                 }
-                let before = context.live_record(&entity).await?;
+                let before = context.live_lean_record(&entity).await?;
                 let after = changed(context, &entity, &before, change, values)?;
                 if !context.is_gone(&entity).await? {
                     write(context, &entity, Some(before), after).await?;
@@ -343,7 +347,7 @@ fn is_name_of_lock(key: &str) -> bool {
 
 /// Sets one property for a procedure.
 pub async fn set_property(context: &Context, entity: &Entity, key: &str, value: &Datum) -> Result<()> {
-    let before = context.live_record(entity).await?;
+    let before = context.live_lean_record(entity).await?;
     let values = [(key.to_owned(), property_value(context, key, value)?)].into();
     let after = changed(context, entity, &before, &Change::Entries(Vec::new()), values)?;
     write(context, entity, Some(before), after).await
@@ -358,12 +362,12 @@ pub async fn extend_node(
     mut properties: Properties,
 ) -> Result<()> {
     let node = Entity::Node(id);
-    let before = node.decode(&record)?;
+    let before = node.decode_lean(&record)?;
     labels.extend(before.labels.iter().map(|label| (*label).to_owned()));
     for (key, value) in before.properties.iter() {
         properties.entry((*key).to_owned()).or_insert_with(|| value.into());
     }
-    let after = node.encode(labels, properties)?;
+    let after = node.encode_lean(labels, properties, before.references)?;
     write(context, &node, Some(record), after).await
 }
 
@@ -407,7 +411,7 @@ fn changed(
     change: &Change,
     mut values: Properties,
 ) -> Result<Bytes> {
-    let (before, mut counters) = (entity.decode(before)?, lock(&context.counters));
+    let (mut before, mut counters) = (entity.decode_lean(before)?, lock(&context.counters));
     let mut labels: BTreeSet<String> = before.labels.iter().map(|label| (*label).to_owned()).collect();
     let mut properties: Properties = before
         .properties
@@ -428,8 +432,12 @@ fn changed(
                 .count() as u64;
         }
         Change::Properties { replaces: true, .. } => {
-            counters.properties_set += properties.keys().filter(|key| !values.contains_key(*key)).count() as u64;
+            let count = properties.len() + before.references.len();
             properties.retain(|key, _| values.contains_key(key));
+            before
+                .references
+                .retain(|reference| values.contains_key(reference.name));
+            counters.properties_set += (count - properties.len() - before.references.len()) as u64;
         }
         Change::Properties { .. } | Change::Entries(_) => {}
     }
@@ -437,9 +445,10 @@ fn changed(
     let is_alone = matches!(change, Change::Entries(entries) if entries.len() == 1);
     for (key, value) in values {
         let sets = value != Value::Null || !is_alone;
-        counters.properties_set += u64::from(properties.insert(key, value).is_some() || sets);
+        let was_large = before.reference(&key).is_some();
+        counters.properties_set += u64::from(properties.insert(key, value).is_some() || was_large || sets);
     }
-    entity.encode(labels, properties)
+    entity.encode_lean(labels, properties, before.references)
 }
 
 async fn delete(context: &Context, targets: &[Expr], detach: bool, rows: &mut [Row]) -> Result<()> {
@@ -490,7 +499,7 @@ fn delete_edge(context: &Context, edge: Arc<Edge>) -> Result<()> {
 
 async fn delete_node(context: &Context, node: EntityId, detach: bool) -> Result<()> {
     let entity = Entity::Node(node);
-    if let Some(before) = context.record(&entity).await? {
+    if let Some(before) = context.lean_record(&entity).await? {
         lock(&context.counters).nodes_deleted += 1;
         context.write(&entity, Some(before), None)?;
         lock(&context.deleted_alone).extend((!detach).then_some(node));

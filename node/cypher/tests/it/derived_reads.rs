@@ -59,7 +59,7 @@ impl Memory {
         let mut rows = Rows::default();
         let mut builder = Builder::new(definition.search_method().unwrap()).with_options_of(definition);
         for (entry, value) in self.all_in(&entries.range) {
-            let bytes = &self.pairs[&rule.record_of_entry(&entry, &value).unwrap()];
+            let bytes = &self.whole(&rule.record_of_entry(&entry, &value).unwrap()).unwrap();
             let record = match definition.of_edges {
                 true => RecordRef::of_edge(bytes),
                 false => RecordRef::of_node(bytes),

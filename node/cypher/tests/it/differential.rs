@@ -16,6 +16,11 @@ use crate::local::Locality;
 use crate::memory::{Memory, Parameters};
 
 const STATEMENTS_OF_A_GRAPH: usize = 48;
+/// On two of five graphs, these statements make the stored records lean.
+const LARGE_VALUES: [&str; 2] = [
+    "MATCH (n) WHERE n.filler IS NULL SET n.filler = apoc.text.repeat('x', 2000)",
+    "MATCH ()-[r]->() WHERE r.filler IS NULL SET r.filler = apoc.text.repeat('x', 2000)",
+];
 
 #[test]
 fn random_statements_give_what_nested_loops_give() {
@@ -52,6 +57,9 @@ fn compare_on_graphs(seeds: Range<u64>) {
                 INDEXES.into_iter().for_each(|text| drop(memory.run(text).unwrap()));
             }
             changes = run(&mut memory, &graph.change(&mut random), changes).1;
+            for statement in LARGE_VALUES.iter().filter(|_| seed % 5 < 2) {
+                changes = run(&mut memory, statement, changes).1;
+            }
             if left >= uncommitted {
                 memory.commit(std::mem::take(&mut changes));
             }

@@ -146,6 +146,14 @@ fn what_streams_needs_little_memory() {
 }
 
 #[test]
+fn a_merge_on_a_small_label_does_not_examine_all_new_nodes() {
+    let mut memory = Memory::default();
+    memory.max_pauses = 150;
+    let text = "CALL () { UNWIND range(1, 10000) AS i CREATE (:Item {k: i}) } UNWIND range(1, 1000) AS i MERGE (:Tag {k: i % 20})";
+    assert_eq!(memory.run(text).unwrap().counters.nodes_created, 10_020);
+}
+
+#[test]
 fn what_would_never_end_pauses() {
     let mut memory = Memory::default();
     memory.run("UNWIND range(1, 9) AS i CREATE (n) WITH collect(n) AS all UNWIND all AS a UNWIND all AS b CREATE (a)-[:T]->(b)").unwrap();

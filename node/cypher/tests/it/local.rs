@@ -68,6 +68,10 @@ impl LocalGraph for Local {
         Some(Arc::from(&self.with_prefix(&key::node(id))?.pop()?.1[..]))
     }
 
+    fn stored_value(&mut self, key: &[u8]) -> Option<Arc<[u8]>> {
+        Some(Arc::from(&self.with_prefix(key)?.pop()?.1[..]))
+    }
+
     fn cached_node(&mut self, id: EntityId) -> Result<Option<Arc<[u8]>>, NeedsLoad> {
         match self.locality != Locality::Fetched && id.sequence().is_multiple_of(2) {
             true => Err(NeedsLoad),

@@ -9,6 +9,7 @@ mod derived_reads;
 mod differential;
 mod examples;
 mod indexes;
+mod large_values;
 mod limits;
 mod lists;
 mod local;

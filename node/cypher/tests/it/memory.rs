@@ -11,8 +11,10 @@ use kotoba_cypher::{
 use kotoba_graph::id::{ALL_SLOTS, Slot};
 use kotoba_graph::key;
 use kotoba_graph::key::Key;
+use kotoba_graph::large_values::{LeanRecord, bare_locator, is_lean_at};
 use kotoba_graph::operation::{self, Write};
 use kotoba_graph::read::{Answer, Pair, Read, edge_of_half};
+use kotoba_graph::record::Format;
 use kotoba_graph::schema::{Schema, State};
 use kotoba_graph::value::Value;
 
@@ -37,6 +39,7 @@ pub struct Memory {
     pub rules: Rules,
     pub placement: Placement,
     pub locality: Locality,
+    pub format: Format,
     transactions: u16,
     next_sequence: u64,
 }
@@ -68,6 +71,7 @@ impl Default for Memory {
             scans_backward: true,
             rules: Rules::default(),
             locality: Locality::Remote,
+            format: Format::Lean,
             placement: Placement::default(),
             transactions: 0,
             next_sequence: 1,
@@ -112,7 +116,7 @@ impl Memory {
                 continue;
             }
             let sample = statistics.samples.entry(label).or_default();
-            sample.add_node(self.pairs[&key::node(node)].clone().into());
+            sample.add_node(self.whole(&key::node(node)).unwrap().into());
             for (is_out, range) in [(true, key::out_halves(node, None)), (false, key::in_halves(node, None))] {
                 for (half, _) in self.pairs.range(range.from..range.to) {
                     sample.add_edges(&edge_of_half(half).unwrap().1.edge_type, is_out, 1);
@@ -132,11 +136,11 @@ impl Memory {
         let schema = Arc::make_mut(&mut self.schema);
         let name = schema.create(name, &definition.with_substrings()).unwrap();
         schema.set_state(schema.named(&name).unwrap().id, State::Online);
-        let verdicts = self
-            .pairs
-            .iter()
-            .flat_map(|(key, record)| schema.entries(key, record).unwrap());
+        let schema = &*self.schema;
+        let entries_of = |key: &Vec<u8>| schema.entries(key, &self.whole(key).unwrap()).unwrap();
+        let verdicts = self.pairs.keys().flat_map(entries_of);
         let entries = Vec::from_iter(verdicts.filter_map(|(_, entry)| entry.unwrap()));
+        let schema = Arc::make_mut(&mut self.schema);
         self.pairs
             .extend(entries.into_iter().map(|entry| (entry.key, entry.value)));
         self.pairs
@@ -273,7 +277,7 @@ impl Memory {
 
     pub fn commit(&mut self, changes: Changes) {
         let (mut indexing, mut answers) = (changes.into_indexing(self.schema.clone()).unwrap(), Vec::new());
-        let mutation = loop {
+        let mut mutation = loop {
             match indexing.advance(answers).unwrap() {
                 operation::Step::Read(reads) => {
                     answers = reads
@@ -291,19 +295,32 @@ impl Memory {
                 .iter()
                 .all(|condition| self.pairs.contains_key(&condition.key))
         );
+        mutation.convert(self.format).unwrap();
         for (key, write) in mutation.writes {
             match write {
                 Write::Create(value) => assert_eq!(self.pairs.insert(key, value), None),
                 Write::Put(value) => drop(self.pairs.insert(key, value)),
-                Write::Delete => assert!(self.pairs.remove(&key).is_some()),
+                // A lean record does not tell whether it has an entry in a search index.
+                Write::Delete => assert!(self.pairs.remove(&key).is_some() || key::index::is_search_entry(&key)),
             }
         }
+    }
+
+    /// Returns the value of a key as an ordinary read does.
+    pub fn whole(&self, key: &[u8]) -> Option<Vec<u8>> {
+        let value = self.pairs.get(key)?;
+        if !is_lean_at(key, value) {
+            return bare_locator(key, value).or_else(|| Some(value.clone()));
+        }
+        let record = LeanRecord::of(value).unwrap();
+        let keys = record.value_keys(key).into_iter();
+        Some(record.join(&Vec::from_iter(keys.map(|key| &self.pairs[&key]))).unwrap())
     }
 
     pub fn answer(&self, position: usize, read: Read) -> Answer {
         let (limit, found): (_, Box<dyn Iterator<Item = &Vec<u8>>>) = match &read {
             Read::Get { .. } if position >= self.page => return Answer::Deferred,
-            Read::Get { key } => return Answer::Value(self.pairs.get(key).cloned().map(Into::into)),
+            Read::Get { key } => return Answer::Value(self.whole(key).map(Into::into)),
             Read::Scan { from, to, limit, .. } => (
                 limit,
                 Box::new(self.pairs.range(from.clone()..to.clone()).map(|(key, _)| key)),
@@ -348,7 +365,7 @@ impl Memory {
         };
         let value = |key: &Vec<u8>| {
             if has_values {
-                self.pairs[key].clone()
+                self.whole(key).unwrap()
             } else {
                 Vec::new()
             }

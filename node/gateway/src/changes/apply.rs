@@ -13,7 +13,7 @@ use kotoba_graph::change::{Batch, NetChange, ReplayError, net_changes};
 use kotoba_graph::key::index::fence;
 use kotoba_graph::key::{DatabaseId, REPLAY_POSITION};
 use kotoba_graph::limits::NEEDS_UPGRADE;
-use kotoba_graph::operation::{Indexing, Mutation, Step};
+use kotoba_graph::operation::{Indexing, Mutation, Step, Write};
 use kotoba_graph::read::Read;
 use kotoba_graph::record::{Format, has_vector_or_uuid};
 use kotoba_graph::schema::Schema;
@@ -57,6 +57,20 @@ impl Gateway {
     /// Returns the size of the largest batch. A source with the same memory commits no larger transaction.
     pub fn max_batch_bytes(&self) -> usize {
         2 * self.statement_limit_bytes()
+    }
+
+    /// A batch has whole records. A statement's memory does not bound them, because it does not hold their large values.
+    pub(crate) fn check_fits_into_batch(&self, mutation: &Mutation) -> Result<(), Failure> {
+        let (referenced, limit) = (mutation.referenced_bytes(), self.statement_limit_bytes());
+        if referenced <= limit || !self.schemas.catalogue().changes.is_enabled() {
+            return Ok(());
+        }
+        let message = format!(
+            "while changes are recorded, a transaction can change nodes and relationships of at most {} MiB, including the \
+             properties that it leaves as they are: write in batches with CALL {{ }} IN TRANSACTIONS",
+            limit >> 20
+        );
+        Err(Failure::new(code::TOO_LARGE, message))
     }
 
     pub async fn applied(&self) -> Result<Applied, Failure> {
@@ -324,23 +338,24 @@ fn add_writes(
         let key = database.plain(key);
         let added = change.add_writes(&key, record.as_deref(), &mut mutation.writes);
         added.map_err(not_replayable)?;
+        mutation.note_replaced(key.to_vec(), record.as_ref());
         stored.extend(record.map(|record| (key.to_vec(), record)));
     }
-    let Step::Done(mutation) = Indexing::new(schema.clone(), mutation, stored)
+    let Step::Done(mut mutation) = Indexing::new(schema.clone(), mutation, stored)
         .without_checks()
         .advance(Vec::new())?
     else {
         return Err(broken("the index entries of a batch need a record that was not read"));
     };
+    let has_new_types =
+        |(key, write): (&Vec<u8>, &Write)| write.value().is_some_and(|value| has_vector_or_uuid(key, value));
+    if !knows_vectors && mutation.writes.iter().any(has_new_types) {
+        return Err(Failure::new(code::LEVEL_TOO_LOW, NEEDS_UPGRADE));
+    }
+    mutation.convert(format).map_err(|error| not_replayable(error.into()))?;
     // A second applier may write the same new keys, so none of them may skip the checks of a commit as a creation does.
     for (key, write) in mutation.writes {
-        if !knows_vectors && write.value().is_some_and(|value| has_vector_or_uuid(&key, value)) {
-            return Err(Failure::new(code::LEVEL_TOO_LOW, NEEDS_UPGRADE));
-        }
-        let op = write.value().cloned().map_or(Op::Delete, |mut value| {
-            format.convert(&key, &mut value);
-            Op::Put(value)
-        });
+        let op = write.value().cloned().map_or(Op::Delete, Op::Put);
         writes.writes.insert(database.stored(key), op);
     }
     Ok(())

@@ -5,6 +5,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use kotoba_graph::id::EntityId;
 use kotoba_graph::key::DatabaseId;
 use kotoba_transaction::lock::Acquired;
 use tokio::time::Instant;
@@ -15,6 +16,9 @@ const MAX_STATEMENTS: usize = 4_096;
 const CALM_REQUESTS: usize = 256;
 /// After a conflict over its reads, a statement locks these too for this many runs.
 const RUNS_WITH_READ_LOCKS: usize = 32;
+/// A statement locks its usual nodes before it runs, once it has had to run again so often.
+const RERUNS_BEFORE_EARLY_LOCKS: usize = 4;
+const MAX_USUAL_NODES: usize = 64;
 /// Precautionary locks are limited to this rate, so that they cost a busy member nothing that can be measured.
 const PRECAUTION_INTERVAL: Duration = Duration::from_millis(100);
 const PRECAUTION_BURST: u32 = 16;
@@ -56,6 +60,10 @@ struct State {
 struct Contended {
     calm_requests: usize,
     runs_with_read_locks: usize,
+    /// The stored nodes that each of the latest runs has changed.
+    usual_nodes: Vec<EntityId>,
+    /// How many of those runs had to be repeated.
+    reruns: usize,
 }
 
 impl Contention {
@@ -93,6 +101,32 @@ impl Contention {
         if !acquired.is_unchanged {
             self.note_conflict(statement, Scope::Writes);
         }
+    }
+
+    /// Takes the stored nodes that a run has changed, in ascending order.
+    pub fn note_run(&self, statement: Fingerprint, changed_nodes: &[EntityId], runs_again: bool) {
+        let mut state = self.state();
+        let Some(contended) = state.statements.get_mut(&statement) else {
+            return;
+        };
+        contended
+            .usual_nodes
+            .retain(|node| changed_nodes.binary_search(node).is_ok());
+        if contended.usual_nodes.is_empty() {
+            contended.usual_nodes.extend(changed_nodes.iter().take(MAX_USUAL_NODES));
+            contended.reruns = 0;
+        }
+        contended.reruns += usize::from(runs_again);
+    }
+
+    /// Returns the nodes that a statement should lock before its first run, which would otherwise be in vain.
+    pub fn usual_nodes(&self, statement: Fingerprint) -> Vec<EntityId> {
+        let state = self.state();
+        let contended = state.statements.get(&statement);
+        let losing = contended.filter(|contended| contended.reruns >= RERUNS_BEFORE_EARLY_LOCKS);
+        losing
+            .map(|contended| contended.usual_nodes.clone())
+            .unwrap_or_default()
     }
 
     /// Returns whether a statement that has had no conflict may lock all the same.
@@ -136,6 +170,23 @@ mod tests {
             );
         }
         assert_eq!(contention.scope(statement), None);
+    }
+
+    #[test]
+    fn a_statement_locks_early_only_the_nodes_that_all_its_latest_runs_have_changed() {
+        let (contention, statement) = (Contention::default(), Fingerprint::of("a"));
+        let nodes =
+            |numbers: &[u64]| Vec::from_iter(numbers.iter().filter_map(|number| EntityId::from_number(*number)));
+        contention.note_conflict(statement, Scope::Writes);
+        for own in 10..10 + RERUNS_BEFORE_EARLY_LOCKS as u64 {
+            assert_eq!(contention.usual_nodes(statement), []);
+            contention.note_run(statement, &nodes(&[1, 2, own]), true);
+        }
+        assert_eq!(contention.usual_nodes(statement), nodes(&[1, 2]));
+        contention.note_run(statement, &nodes(&[2, 3]), false);
+        assert_eq!(contention.usual_nodes(statement), nodes(&[2]));
+        contention.note_run(statement, &nodes(&[4]), true);
+        assert_eq!(contention.usual_nodes(statement), []);
     }
 
     #[test]

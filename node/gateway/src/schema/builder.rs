@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::future::{BoxFuture, join3};
+use futures::future::{BoxFuture, join4};
 use kotoba_graph::id::Slot;
 use kotoba_graph::key::index::RULES;
 use kotoba_graph::schema::{Rule, Schema, State, Violation};
@@ -41,11 +41,18 @@ struct Building {
 }
 
 impl Gateway {
-    /// Does the meta leader's work on indexes and on databases. Never returns.
+    /// Does the meta leader's work on indexes, on databases and on old records. Never returns.
     pub fn work_in_background(self: Arc<Self>) -> BoxFuture<'static, ()> {
         Box::pin(async move {
             let others = Box::pin(self.build_in_other_databases());
-            join3(self.build_indexes(), others, Box::pin(self.manage_databases())).await;
+            let separation = Box::pin(self.separate_in_background());
+            join4(
+                self.build_indexes(),
+                others,
+                Box::pin(self.manage_databases()),
+                separation,
+            )
+            .await;
         })
     }
 

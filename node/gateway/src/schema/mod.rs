@@ -16,7 +16,9 @@ use kotoba_graph::id::Slot;
 use kotoba_graph::key::DatabaseId;
 use kotoba_graph::record::Format;
 use kotoba_graph::schema::{Refusal, Schema};
-use kotoba_state::meta::{Answer, Catalogue, Command, DatabaseCommand, LEVEL_OF_PACKED_LISTS, StoredSchema};
+use kotoba_state::meta::{
+    Answer, Catalogue, Command, DatabaseCommand, LEVEL_OF_LARGE_VALUES, LEVEL_OF_PACKED_LISTS, StoredSchema,
+};
 use kotoba_state::placement::Layout;
 use kotoba_transaction::{Coordinator, ReadError};
 use tokio::time::{Instant, timeout_at};
@@ -125,6 +127,7 @@ impl Schemas {
 
     pub fn record_format(&self) -> Format {
         match self.catalogue.get() {
+            catalogue if catalogue.has_blocks && catalogue.level >= LEVEL_OF_LARGE_VALUES => Format::Lean,
             catalogue if catalogue.has_blocks => Format::WithoutCid,
             catalogue if catalogue.level >= LEVEL_OF_PACKED_LISTS => Format::Packed,
             _ => Format::Plain,

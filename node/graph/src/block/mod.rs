@@ -95,6 +95,14 @@ pub fn edge_block_in_place(
     block.0
 }
 
+/// Returns how many bytes one property takes in a block.
+pub(crate) fn property_bytes(name: &str, value: &ValueRef) -> usize {
+    let mut block = Block(Vec::new());
+    block.text(name);
+    block.value(value);
+    block.0.len()
+}
+
 struct Block(Vec<u8>);
 
 impl Block {

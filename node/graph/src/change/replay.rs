@@ -6,6 +6,7 @@ use std::collections::btree_map::Entry;
 use super::batch::{Batch, BatchError, RawChange};
 use super::digest_of;
 use crate::key::{self, Key};
+use crate::large_values::is_stored_lean;
 use crate::operation::Write;
 use crate::record::{Locator, RecordRef};
 use crate::{read, sound};
@@ -39,6 +40,9 @@ pub fn net_changes(batch: &Batch, after: u64) -> Result<BTreeMap<&[u8], NetChang
         last_ts = change.commit_ts;
         if change.commit_ts <= after {
             continue;
+        }
+        if change.after.is_some_and(is_stored_lean) {
+            return Err(BatchError::Malformed.into());
         }
         change
             .after

@@ -7,12 +7,14 @@
 //! | kind | fields | value |
 //! |---|---|---|
 //! | `N` node record | node | [`crate::record::NodeRecord`] |
-//! | `E` locator | edge | [`crate::record::Locator`] |
+//! | `V` large value, from format level 4 on | node, property | see [`crate::large_values`] |
+//! | `E` locator | edge | [`crate::record::Locator`], and from format level 4 on the edge's large values |
 //! | `O` out half, in the source's slot | source, type, target, edge | [`crate::record::EdgeRecord`] |
 //! | `I` in half, in the target's slot | target, type, source, edge | empty |
 //! | `L` label index, in the node's slot | label, node | empty |
 //! | `R` receipt, in a slot that the request writes | client, sequence | [`crate::receipt::Receipt`] |
 //! | `F` position, in slot 0, from format level 2 on | | how far the changes of another cluster are applied |
+//! | `C` progress, in slot 0, from format level 4 on | | how many slots have no record with a large value in it |
 //! | `P`, `U`, `X`, `S` | see [`index`] | |
 
 mod bytes;
@@ -125,11 +127,32 @@ pub fn node_inline(id: EntityId) -> [u8; HEAD_BYTES] {
     key
 }
 
+/// Returns the key of a large value of a node. It takes the key of the node's record, in any database.
+pub fn large_value(node_key: &[u8], property: &str) -> Vec<u8> {
+    let mut key = large_values_of(node_key);
+    bytes::put_text(&mut key, property);
+    key
+}
+
+/// Returns what the keys of all large values of a node begin with.
+pub fn large_values_of(node_key: &[u8]) -> Vec<u8> {
+    let mut key = node_key.to_vec();
+    key[node_key.len() - database::from_kind(node_key).len()] = LARGE_VALUE;
+    key
+}
+
 /// The key that finds an edge from its id.
 pub fn locator(edge: EntityId) -> Vec<u8> {
     let mut key = prefix(edge.slot(), Kind::Locator, ID_BYTES);
     key.extend(edge.number().to_be_bytes());
     key
+}
+
+/// Returns the key of an edge's locator. It takes the key of the edge's out half, in any database.
+pub fn locator_of_half(out_half: &[u8]) -> Vec<u8> {
+    let before_kind = &out_half[..out_half.len() - database::from_kind(out_half).len()];
+    let edge = &out_half[out_half.len().saturating_sub(ID_BYTES)..];
+    [before_kind, &[Kind::Locator.byte()], edge].concat()
 }
 
 /// The key of an edge's out half, which holds its record.
@@ -170,6 +193,11 @@ pub fn receipt(slot: Slot, client: [u8; 16], sequence: u64) -> Vec<u8> {
 /// The key that says how far the changes of another cluster are applied.
 pub const REPLAY_POSITION: [u8; PREFIX_BYTES] = [0, 0, POSITION];
 const POSITION: u8 = b'F';
+const LARGE_VALUE: u8 = b'V';
+
+/// The key that says in how many slots all large values are stored beside their records.
+pub const SEPARATED_SLOTS: [u8; PREFIX_BYTES] = [0, 0, CONVERSION];
+const CONVERSION: u8 = b'C';
 /// The kinds of the keys that hold records. Edges depend on nodes.
 pub const RECORD_KINDS: [u8; 2] = [Kind::Node.byte(), Kind::Out.byte()];
 
@@ -203,11 +231,14 @@ pub fn is_head(key: &[u8]) -> bool {
 }
 
 /// Whether a key stands for a part of the graph. The others are derived from those, or last for minutes: no backup holds them.
+/// A backup has large values in their records.
 pub fn is_of_graph(key: &[u8]) -> bool {
     let kind = kind_of(key).unwrap_or_default();
     ![
         Kind::Receipt.byte(),
         POSITION,
+        CONVERSION,
+        LARGE_VALUE,
         index::PROPERTY,
         index::UNIQUE,
         index::SEARCH,
@@ -218,6 +249,21 @@ pub fn is_of_graph(key: &[u8]) -> bool {
 
 pub fn is_node(key: &[u8]) -> bool {
     kind_of(key) == Some(Kind::Node.byte())
+}
+
+/// Returns whether a key holds the record of a node or of an edge.
+pub fn is_record(key: &[u8]) -> bool {
+    kind_of(key).is_some_and(|kind| RECORD_KINDS.contains(&kind))
+}
+
+pub fn is_large_value(key: &[u8]) -> bool {
+    kind_of(key) == Some(LARGE_VALUE)
+}
+
+/// Returns the label if a key, in any database, is the beginning of the keys of exactly one label.
+pub fn label_of_prefix(prefix: &[u8]) -> Option<String> {
+    let mut rest = database::from_kind(prefix).strip_prefix(&[Kind::Label.byte()])?;
+    bytes::take_text(&mut rest).ok().filter(|_| rest.is_empty())
 }
 
 pub fn is_out_half(key: &[u8]) -> bool {

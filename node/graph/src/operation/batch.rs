@@ -128,6 +128,7 @@ impl Batch {
             conditions: self.overlay.conditions(&writes),
             writes,
             results,
+            stored_lean: std::mem::take(&mut self.overlay.stored_lean),
         };
         match mutation.size_bytes() {
             bytes if bytes > MAX_MUTATION_BYTES => Err(Error::TooLarge(bytes)),

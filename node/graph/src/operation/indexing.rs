@@ -10,6 +10,7 @@ use bytes::Bytes;
 
 use super::{Error, Mutation, Step, Write};
 use crate::key::index::{entity_of, without_entity};
+use crate::large_values::{LeanRecord, is_lean};
 use crate::read::{self, Answer, Read, match_up};
 use crate::schema::{Entry, Schema};
 
@@ -40,6 +41,8 @@ pub struct Indexing {
 #[derive(Clone, Copy, Debug)]
 enum Wanted {
     Record,
+    /// The write needs values that the lean record lacks. See [`Schema::needs_large_values`].
+    WholeRecord,
     /// Of the claim at this position.
     Rivals(usize),
 }
@@ -51,10 +54,15 @@ impl Indexing {
             !matches!(write, Write::Create(_)) && !stored.contains_key(*key) && schema.has_rules_for(key).is_some()
         };
         let unread = mutation.writes.iter().filter(is_unread);
+        let unread = unread.map(|(key, _)| (Wanted::Record, Read::Get { key: key.clone() }));
+        let lacks_values = |(key, before): &(&Vec<u8>, &Bytes)| {
+            let after = mutation.writes.get(*key).map(|write| write.value().map(Vec::as_slice));
+            after.is_some_and(|after| schema.needs_large_values(key, before, after))
+        };
+        let lean = mutation.stored_lean.iter().filter(lacks_values);
+        let lean = lean.map(|(key, _)| (Wanted::WholeRecord, Read::Get { key: key.clone() }));
         Indexing {
-            waiting: unread
-                .map(|(key, _)| (Wanted::Record, Read::Get { key: key.clone() }))
-                .collect(),
+            waiting: unread.chain(lean).collect(),
             schema,
             mutation,
             stored,
@@ -105,6 +113,10 @@ impl Indexing {
                 (Wanted::Record, read, answer) => {
                     self.stored.extend(read.single_key().cloned().zip(answer.into_value()?))
                 }
+                (Wanted::WholeRecord, read, answer) => {
+                    let key = read.single_key().ok_or(read::Error::AnswerKind)?;
+                    self.take_whole_record(key, answer.into_value()?)?;
+                }
                 (Wanted::Rivals(claim), _, answer) => self.check_rivals(claim, answer)?,
             }
         }
@@ -116,6 +128,18 @@ impl Indexing {
         }
         self.asked = self.waiting.drain(..self.waiting.len().min(READS_PER_STEP)).collect();
         Ok(Step::Read(self.asked.iter().map(|(_, read)| read.clone()).collect()))
+    }
+
+    fn take_whole_record(&mut self, key: &[u8], whole: Option<Bytes>) -> Result<(), read::Error> {
+        let whole = whole.ok_or_else(|| read::Error::missing(key))?;
+        if let Some(Write::Put(record)) = self.mutation.writes.get_mut(key)
+            && is_lean(record)
+        {
+            let joined = LeanRecord::of(record).and_then(|lean| lean.join_from(&whole));
+            *record = joined.map_err(|source| read::Error::record(key, source))?;
+        }
+        self.stored.insert(key.to_vec(), whole);
+        Ok(())
     }
 
     fn add_entries(&mut self) -> Result<(), Error> {

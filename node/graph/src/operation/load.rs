@@ -35,6 +35,8 @@ pub enum Load {
         found: BTreeSet<String>,
         lost: Box<str>,
     },
+    /// The keys of the large values of such a node, which its deletion takes too.
+    LargeValues(EntityId),
 }
 
 /// What an operation needs to know of nodes and edges that exist.
@@ -118,9 +120,17 @@ pub fn absorb(overlay: &mut Overlay, load: Load, answer: Answer) -> Result<Vec<(
             if let Answer::Lost(lost) = answer {
                 let key::Range { from, to } = key::labels_in(id.slot());
                 let found = BTreeSet::new();
-                return Ok(vec![(Load::Labels { id, found, lost }, keys_of(from, to))]);
+                let values = key::large_values_of(&key::node(id));
+                return Ok(vec![
+                    (Load::Labels { id, found, lost }, keys_of(from, to)),
+                    (Load::LargeValues(id), keys_of(values.clone(), key::end_of(&values))),
+                ]);
             }
-            let record = answer.into_value()?.map(|bytes| read::node_record(id, &bytes));
+            let bytes = answer.into_value()?;
+            bytes
+                .iter()
+                .for_each(|bytes| overlay.note_record(|| key::node(id), bytes));
+            let record = bytes.map(|bytes| read::node_record(id, &bytes));
             overlay.load_node(id, record.transpose()?);
             Ok(Vec::new())
         }
@@ -130,6 +140,14 @@ pub fn absorb(overlay: &mut Overlay, load: Load, answer: Answer) -> Result<Vec<(
             None => Ok(Vec::new()),
         },
         Load::Labels { id, found, lost } => absorb_labels(overlay, id, found, lost, answer),
+        Load::LargeValues(id) => {
+            let (pairs, more) = answer.into_pairs()?;
+            let keys = pairs.into_iter().map(|(key, _)| (id, key.to_vec()));
+            overlay.values_of_lost.extend(keys);
+            Ok(Vec::from_iter(
+                more.into_iter().map(|next| (Load::LargeValues(id), next)),
+            ))
+        }
         Load::Edge { id, locator } => {
             if let Answer::Lost(lost) = answer {
                 overlay.load_lost_edge(id, locator, lost);
@@ -138,6 +156,7 @@ pub fn absorb(overlay: &mut Overlay, load: Load, answer: Answer) -> Result<Vec<(
             let value = answer.into_value()?;
             let bytes = value.ok_or_else(|| read::Error::missing(&locator.out_half(id)))?;
             let record = read::edge_record(id, &locator, &bytes)?;
+            overlay.note_record(|| locator.out_half(id), &bytes);
             overlay.load_edge(id, locator, Some(record));
             Ok(Vec::new())
         }

@@ -8,9 +8,12 @@ mod apply;
 mod batch;
 mod error;
 mod indexing;
+#[cfg(test)]
+mod large_value_tests;
 mod load;
 mod mutation;
 mod overlay;
+mod separate;
 
 use std::collections::BTreeSet;
 
@@ -18,7 +21,7 @@ pub use batch::{Batch, Step};
 pub use error::Error;
 pub use indexing::{Indexing, Stored};
 pub use mutation::{Condition, ConditionKind, Mutation, OperationResult, Write};
-pub use overlay::Overlay;
+pub use overlay::{Overlay, write_node};
 
 use crate::cid::VersionCid;
 use crate::id::EntityId;

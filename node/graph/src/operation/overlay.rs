@@ -2,11 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Condition, ConditionKind, Write};
+use bytes::Bytes;
+
+use super::{Condition, ConditionKind, Stored, Write};
 use crate::block::{edge_block, node_block};
 use crate::cid::VersionCid;
 use crate::id::EntityId;
 use crate::key;
+use crate::large_values::is_stored_lean;
 use crate::record::{EdgeRecord, Locator, NodeRecord};
 use crate::value::Properties;
 
@@ -22,6 +25,10 @@ pub struct Overlay {
     lost: BTreeMap<EntityId, Box<str>>,
     /// Nodes that were not read but must exist, with the first operation that needs each.
     required: BTreeMap<EntityId, usize>,
+    /// See [`Mutation::stored_lean`](super::Mutation::stored_lean).
+    pub(super) stored_lean: Stored,
+    /// The keys of the large values of lost nodes.
+    pub(super) values_of_lost: Vec<(EntityId, Vec<u8>)>,
 }
 
 #[derive(Debug)]
@@ -55,6 +62,13 @@ impl Overlay {
     pub fn load_node(&mut self, id: EntityId, stored: Option<NodeRecord>) {
         let current = stored.clone();
         self.nodes.insert(id, NodeState { stored, current });
+    }
+
+    /// Remembers the bytes of a record, if its write will need them.
+    pub(super) fn note_record(&mut self, key: impl FnOnce() -> Vec<u8>, record: &Bytes) {
+        if is_stored_lean(record) {
+            self.stored_lean.insert(key(), record.clone());
+        }
     }
 
     /// Remembers a node of which the store knows the labels alone.
@@ -188,6 +202,11 @@ impl Overlay {
         for (id, state) in &self.edges {
             state.write(*id, &mut writes);
         }
+        for (node, value) in &self.values_of_lost {
+            if writes.get(&key::node(*node)) == Some(&Write::Delete) {
+                writes.insert(value.clone(), Write::Delete);
+            }
+        }
         writes
     }
 
@@ -220,21 +239,33 @@ impl NodeState {
         if self.stored.is_none() && self.current.is_none() {
             return;
         }
-        let put = match self.stored {
-            Some(_) => Write::Put,
-            None => Write::Create,
-        };
-        let record = self.current.as_ref().map(NodeRecord::encode);
-        writes.insert(key::node(id), record.map_or(Write::Delete, put));
-        let none = BTreeSet::new();
-        let before = self.stored.as_ref().map_or(&none, |record| &record.labels);
-        let after = self.current.as_ref().map_or(&none, |record| &record.labels);
-        for label in before.difference(after) {
-            writes.insert(key::label(label, id), Write::Delete);
-        }
-        for label in after.difference(before) {
-            writes.insert(key::label(label, id), put(Vec::new()));
-        }
+        let before = self.stored.as_ref().map(label_names);
+        let after = self
+            .current
+            .as_ref()
+            .map(|record| (label_names(record), record.encode()));
+        write_node(id, before, after, writes);
+    }
+}
+
+fn label_names(record: &NodeRecord) -> Vec<&str> {
+    record.labels.iter().map(String::as_str).collect()
+}
+
+/// Adds the writes of a node's record and of its labels. It takes the labels before, and the labels and the record afterwards.
+pub fn write_node(id: EntityId, before: Option<Vec<&str>>, after: Option<(Vec<&str>, Vec<u8>)>, writes: &mut Writes) {
+    let put = match before {
+        Some(_) => Write::Put,
+        None => Write::Create,
+    };
+    let (after, record) = after.unzip();
+    writes.insert(key::node(id), record.map_or(Write::Delete, put));
+    let (before, after) = (before.unwrap_or_default(), after.unwrap_or_default());
+    for label in before.iter().filter(|label| !after.contains(label)) {
+        writes.insert(key::label(label, id), Write::Delete);
+    }
+    for label in after.iter().filter(|label| !before.contains(label)) {
+        writes.insert(key::label(label, id), put(Vec::new()));
     }
 }
 

@@ -4,6 +4,7 @@ use super::{Digest, Kind, Rule, Schema};
 use crate::id::{EntityId, Slot};
 use crate::key::index::{Prefix, entity_of, is_search_entry, without_entity};
 use crate::key::{self, Key};
+use crate::large_values::{LeanRecord, Reference, is_lean};
 use crate::limits::shortened;
 use crate::read::{self, Read, SlotScan};
 use crate::record::{Locator, RecordRef};
@@ -46,20 +47,21 @@ impl Schema {
     /// What the rules that writers keep say of the record at a key. Keys of other kinds have no entries.
     ///
     /// A rule of the kind [`Kind::Substrings`] comes twice.
+    ///
+    /// A rule that needs a value which a lean record lacks is left out. If it is a search index, the record is assumed to have an
+    /// entry, whose digest is zero. See [`Schema::needs_large_values`].
     pub fn entries(&self, key: &[u8], record: &[u8]) -> Result<Vec<Verdict<'_>>, read::Error> {
-        let subject = match self.has_rules_for(key) {
-            None => return Ok(Vec::new()),
-            Some((id, None)) => Subject {
-                id,
-                record: read::node_in_place(id, record)?,
-                locator: None,
-            },
-            Some((id, Some(locator))) => Subject {
-                id,
-                record: read::edge_in_place(id, &locator, record)?,
-                locator: Some(locator),
-            },
+        let Some((id, locator)) = self.has_rules_for(key) else {
+            return Ok(Vec::new());
         };
+        let lean = LeanRecord::of_kind(locator.is_some(), record).map_err(|source| read::Error::record(key, source))?;
+        let references = lean.references;
+        let record = RecordRef {
+            labels: lean.labels,
+            properties: lean.properties,
+            stored_cid: None,
+        };
+        let subject = Subject { id, record, locator };
         let mut rules = match &subject.locator {
             Some(locator) => Vec::from_iter(self.rules_of(true, &locator.edge_type)),
             None => Vec::from_iter(
@@ -74,6 +76,12 @@ impl Schema {
         rules.dedup_by_key(|rule| rule.id);
         let mut verdicts = Vec::with_capacity(rules.len());
         for rule in rules.into_iter().filter(|rule| rule.is_maintained()) {
+            if rule.uses_any(&references) {
+                if rule.definition.search_method().is_some() {
+                    verdicts.push((rule, Ok(Some(rule.entry_with_digest(&subject, Digest::default())))));
+                }
+                continue;
+            }
             if rule.definition.search().is_none() {
                 verdicts.push((rule, self.entry(rule, &subject)));
             }
@@ -82,6 +90,63 @@ impl Schema {
             }
         }
         Ok(verdicts)
+    }
+
+    /// Returns whether a write needs values that the lean record before it lacks.
+    ///
+    /// It does if it changes the verdict of a rule that uses one of them. Otherwise [`Schema::entries`] gives the right difference
+    /// between the two records. It also does if it changes some large values of an edge and keeps others, because they share a key.
+    pub fn needs_large_values(&self, key: &[u8], before: &[u8], after: Option<&[u8]>) -> bool {
+        if !is_lean(before) || key::is_node(key) && !self.has_rules_for_nodes() {
+            return false;
+        }
+        let after = after.map(|after| LeanRecord::at(key, after)).transpose();
+        let (Ok(mut before), Ok(mut after)) = (LeanRecord::of(before), after) else {
+            return true;
+        };
+        let keeps_some_values = |after: &LeanRecord| {
+            !after.references.is_empty() && (after.references != before.references || after.has_large_property())
+        };
+        if before.is_of_edge && after.as_ref().is_some_and(keeps_some_values) {
+            return true;
+        }
+        let Some((_, locator)) = self.has_rules_for(key) else {
+            return false;
+        };
+        // For rules, the type of an edge is what a label is for a node.
+        let edge_type = locator.as_ref().map(|locator| locator.edge_type.as_str());
+        before.labels.extend(edge_type);
+        after.iter_mut().for_each(|after| after.labels.extend(edge_type));
+        let applies_to =
+            |rule: &Rule, record: &LeanRecord| rule.definition.labels().any(|label| record.labels.contains(&&**label));
+        let is_unchanged = |rule: &Rule, after: &LeanRecord| {
+            let has_same_value = |name: &String| {
+                let [one, other] = [&before, after].map(|record| (record.reference(name), record.properties.get(name)));
+                // Equal values can have different entries, as 0.0 and -0.0 have.
+                postcard::to_allocvec(&one).ok() == postcard::to_allocvec(&other).ok()
+            };
+            applies_to(rule, &before) && rule.definition.properties.iter().all(has_same_value)
+        };
+        let needs_them = |rule: &Rule| {
+            let after = after.as_ref().filter(|after| applies_to(rule, after));
+            // The key of a search index's entry is known without the values, so the old entry can be replaced or deleted.
+            let for_old_entry = rule.is_ordered() && applies_to(rule, &before) && rule.uses_any(&before.references);
+            let for_new_verdict = after.is_some_and(|after| rule.uses_any(&after.references));
+            (for_old_entry || for_new_verdict) && !after.is_some_and(|after| is_unchanged(rule, after))
+        };
+        let labels = before.labels.iter().chain(after.iter().flat_map(|after| &after.labels));
+        let mut rules = labels.flat_map(|label| self.rules_of(before.is_of_edge, label));
+        rules.any(|rule| rule.is_maintained() && needs_them(rule))
+    }
+
+    /// Returns whether a lean record lacks a value that is part of the key of one of its entries.
+    pub fn orders_by_large_value(&self, edge_type: Option<&str>, record: &[u8]) -> bool {
+        let orders = |record: LeanRecord| {
+            let labels = record.labels.iter().copied().chain(edge_type);
+            let mut rules = labels.flat_map(|label| self.rules_of(record.is_of_edge, label));
+            rules.any(|rule| rule.is_ordered() && rule.uses_any(&record.references))
+        };
+        is_lean(record) && !self.rules.is_empty() && LeanRecord::of(record).is_ok_and(orders)
     }
 
     /// Returns the entries that a record has in one index.
@@ -173,11 +238,25 @@ impl Rule {
 
     fn search_entry(&self, subject: &Subject) -> Option<Entry> {
         let digest = self.definition.indexed(&subject.record)?.digest();
-        Some(Entry {
+        Some(self.entry_with_digest(subject, digest))
+    }
+
+    fn entry_with_digest(&self, subject: &Subject, digest: Digest) -> Entry {
+        Entry {
             key: Prefix::of_search(self.id).entry(subject.id.slot(), subject.id),
             value: [&digest[..], &subject.encoded_locator()].concat(),
             values: Vec::new(),
-        })
+        }
+    }
+
+    /// Returns whether the keys of its entries contain the values.
+    fn is_ordered(&self) -> bool {
+        self.definition.kind.has_entries() && self.definition.search().is_none()
+    }
+
+    fn uses_any(&self, references: &[Reference]) -> bool {
+        let is_used = |reference: &Reference| self.definition.properties.iter().any(|name| name == reference.name);
+        references.iter().any(is_used)
     }
 
     /// Or the first property that is missing.

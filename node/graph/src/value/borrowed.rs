@@ -46,6 +46,10 @@ impl<'a> PropertiesRef<'a> {
         self.0.iter()
     }
 
+    pub(crate) fn retain(&mut self, mut stays: impl FnMut(&'a str, &ValueRef<'a>) -> bool) {
+        self.0.retain(|(name, value)| stays(name, value));
+    }
+
     pub(crate) fn values_mut(&mut self) -> impl Iterator<Item = &mut ValueRef<'a>> {
         self.0.iter_mut().map(|(_, value)| value)
     }

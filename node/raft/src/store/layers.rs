@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::Peekable;
 use std::ops::Bound;
-use std::sync::Arc;
+use std::sync::{Arc, RwLock};
 
 use bytes::Bytes;
 use kotoba_cache::{Journal, JournalView, NodeCache};
-use kotoba_state::kv::user_key_of;
+use kotoba_state::ids::Timestamp;
+use kotoba_state::known_ranges::{KnownRange, KnownRanges, RangeKind};
+use kotoba_state::kv::{is_version, user_key_of};
 use kotoba_state::store::{self, Admit, Extract, Pair, Pairs, Read, Scope, StoreError};
 
 use super::error::StateError;
@@ -16,6 +18,12 @@ use super::keys::PinnedKeys;
 use super::memtable::{Below, Change, Memtable, Scan, Step};
 use super::pins::Pin;
 use super::search_cache::SearchCache;
+
+/// The known ranges of a replica take at most this part of the size of the node cache, and at most so many bytes.
+const KNOWN_RANGES_PART: usize = 64;
+const MAX_KNOWN_RANGES_BYTES: usize = 8 << 20;
+/// A panic could have left a range that a write should have cut.
+const UNPOISONED: &str = "nothing panics while it holds the known ranges";
 
 /// The state as of one step; clones share it.
 #[derive(Clone)]
@@ -27,6 +35,7 @@ pub struct Layers {
     cache: Arc<NodeCache>,
     journal: Arc<Journal>,
     search_cache: Arc<SearchCache>,
+    known_ranges: Arc<RwLock<KnownRanges>>,
     step: Step,
 }
 
@@ -172,7 +181,10 @@ impl Base {
 
 impl Layers {
     pub fn of_file(base: Arc<Base>) -> Self {
+        let ranges_bytes = base.file.cache_budget().nodes().limit() / KNOWN_RANGES_PART;
+        let known_ranges = KnownRanges::new(ranges_bytes.min(MAX_KNOWN_RANGES_BYTES));
         Layers {
+            known_ranges: Arc::new(RwLock::new(known_ranges)),
             recent: Arc::default(),
             frozen: None,
             cache: NodeCache::new(base.file.cache_budget().nodes(), 0),
@@ -208,6 +220,11 @@ impl Layers {
         if let Some(user_key) = user_key_of(key) {
             self.cache.note_written(&user_key, self.step);
             self.search_cache.note_written(&user_key, self.step);
+            // Removing a version leaves every range true, because the newest version of a key is removed last.
+            if change.is_some() && is_version(key) {
+                let mut ranges = self.known_ranges.write().expect(UNPOISONED);
+                ranges.note_version(&user_key, self.step);
+            }
             self.journal.note_written(user_key, self.step);
         }
         self.recent.put(self.step, key, change, below);
@@ -218,6 +235,7 @@ impl Layers {
         self.cache.note_all_written(self.step);
         self.search_cache.note_all_written(self.step);
         self.journal.note_all_written(self.step);
+        self.known_ranges.write().expect(UNPOISONED).note_all_written(self.step);
         self.recent.put_all(self.step, pairs);
     }
 
@@ -325,6 +343,16 @@ impl Read for Layers {
 
     fn prefetch_extracts(&self, scope: Scope, subjects: &[u8], length: usize) {
         self.cache.prefetch(scope, subjects.chunks_exact(length));
+    }
+
+    fn next_known_range(&self, kind: RangeKind, from: &[u8], to: &[u8], up_to: Timestamp) -> Option<KnownRange> {
+        let ranges = self.known_ranges.read().expect(UNPOISONED);
+        ranges.next(kind, from, to, up_to, self.step)
+    }
+
+    fn keep_known_range(&self, kind: RangeKind, range: KnownRange) {
+        let mut ranges = self.known_ranges.write().expect(UNPOISONED);
+        ranges.keep(kind, range, self.step);
     }
 
     fn keep_extract(&self, scope: Scope, subject: &[u8], extract: Extract, admit: Admit) -> bool {

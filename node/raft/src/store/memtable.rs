@@ -9,7 +9,7 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 use std::mem;
-use std::ops::Bound;
+use std::ops::{Bound, RangeBounds};
 use std::sync::RwLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -70,6 +70,13 @@ impl Group {
         let byte = |position: usize| key.get(position).copied().unwrap_or(0);
         Group(u32::from_be_bytes([0, byte(0), byte(1), byte(2)]))
     }
+
+    fn bound(of_keys: Bound<&[u8]>) -> Bound<Self> {
+        match of_keys {
+            Bound::Included(key) | Bound::Excluded(key) => Bound::Included(Group::of(key)),
+            Bound::Unbounded => Bound::Unbounded,
+        }
+    }
 }
 
 /// Invariant: no group is empty, so that a scan does not have to step over those of forgotten keys.
@@ -104,13 +111,22 @@ impl Groups {
         &'a self,
         bounds: (Bound<&'a [u8]>, Bound<&'a [u8]>),
     ) -> impl DoubleEndedIterator<Item = (&'a Key, &'a Changes)> {
-        let group_of = |bound: Bound<&[u8]>| match bound {
-            Bound::Included(key) | Bound::Excluded(key) => Bound::Included(Group::of(key)),
-            Bound::Unbounded => Bound::Unbounded,
-        };
         self.0
-            .range((group_of(bounds.0), group_of(bounds.1)))
+            .range((Group::bound(bounds.0), Group::bound(bounds.1)))
             .flat_map(move |(_, keys)| keys.range::<[u8], _>(bounds))
+    }
+
+    /// Does the same as [`Groups::range`] for a reader that wants only the first keys. It does not search for the end.
+    fn ascending<'a>(
+        &'a self,
+        (from, to): (Bound<&'a [u8]>, Bound<&'a [u8]>),
+    ) -> impl Iterator<Item = (&'a Key, &'a Changes)> {
+        let is_before_end = move |key: &[u8]| RangeBounds::<[u8]>::contains(&(Bound::Unbounded, to), key);
+        let groups = self.0.range((Group::bound(from), Bound::Unbounded));
+        groups
+            .take_while(move |(group, _)| (Bound::Unbounded, Group::bound(to)).contains(*group))
+            .flat_map(move |(_, keys)| keys.range::<[u8], _>((from, Bound::Unbounded)))
+            .take_while(move |(key, _)| is_before_end(key))
     }
 
     fn iter(&self) -> impl Iterator<Item = (&Key, &Changes)> {
@@ -342,7 +358,7 @@ impl Memtable {
     fn chunk(&self, step: Step, bounds: (Bound<&[u8]>, Bound<&[u8]>), limit: usize) -> VecDeque<(Bytes, Change)> {
         read(&self.table)
             .groups
-            .range(bounds)
+            .ascending(bounds)
             .filter_map(|(key, changes)| Some((key, changes.at(step)?)))
             .take(limit)
             .map(|(key, change)| (Bytes::copy_from_slice(key), change.clone()))

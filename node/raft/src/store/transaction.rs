@@ -5,6 +5,8 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
+use kotoba_state::ids::Timestamp;
+use kotoba_state::known_ranges::{KnownRange, RangeKind};
 use kotoba_state::store::{Admit, Extract, Pairs, Read, Scope, StoreError, Write};
 
 use super::layers::Layers;
@@ -58,6 +60,14 @@ impl Read for Transaction {
 
     fn extract(&self, scope: Scope, subject: &[u8]) -> Option<Extract> {
         self.layers.extract(scope, subject)
+    }
+
+    fn next_known_range(&self, kind: RangeKind, from: &[u8], to: &[u8], up_to: Timestamp) -> Option<KnownRange> {
+        self.layers.next_known_range(kind, from, to, up_to)
+    }
+
+    fn keep_known_range(&self, kind: RangeKind, range: KnownRange) {
+        self.layers.keep_known_range(kind, range);
     }
 
     fn keep_extract(&self, scope: Scope, subject: &[u8], extract: Extract, admit: Admit) -> bool {

@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use kotoba_cache::JournalView;
+use kotoba_state::ids::Timestamp;
+use kotoba_state::known_ranges::{KnownRange, RangeKind};
 use kotoba_state::store::{Admit, Extract, Pairs, Read, Scope, SearchCache, StoreError};
 
 use super::file::Applied;
@@ -70,6 +72,14 @@ impl Read for StateView {
 
     fn prefetch_extracts(&self, scope: Scope, subjects: &[u8], length: usize) {
         self.layers.prefetch_extracts(scope, subjects, length);
+    }
+
+    fn next_known_range(&self, kind: RangeKind, from: &[u8], to: &[u8], up_to: Timestamp) -> Option<KnownRange> {
+        self.layers.next_known_range(kind, from, to, up_to)
+    }
+
+    fn keep_known_range(&self, kind: RangeKind, range: KnownRange) {
+        self.layers.keep_known_range(kind, range);
     }
 
     fn keep_extract(&self, scope: Scope, subject: &[u8], extract: Extract, admit: Admit) -> bool {

@@ -112,12 +112,13 @@ pub fn unrecorded(view: &dyn Read, snapshot: Timestamp, known: &Known) -> Result
 }
 
 /// Reads the changes from a place up to a snapshot. The page is complete only if nothing is [`unrecorded`], and if the place lies
-/// above the version floor.
+/// above the version floor. `complete` may replace each value. It also gets the key, and a snapshot that shows the value.
 pub fn changes_at(
     view: &dyn Read,
     from: &ChangePlace,
     snapshot: Timestamp,
     max_bytes: usize,
+    mut complete: impl FnMut(&[u8], Timestamp, Bytes) -> Result<Bytes, StoreError>,
 ) -> Result<ChangePage, StoreError> {
     let (_, end) = keys::changes_up_to(snapshot);
     let (mut page, mut bytes) = (ChangePage::default(), 0);
@@ -133,12 +134,11 @@ pub fn changes_at(
         }
         let after = stored_at(view, place.key(), commit_ts)?.filter(|version| version.commit_ts == commit_ts);
         let after = after.ok_or_else(|| keys::damaged("version that a change row names"))?;
-        let before = stored_at(view, place.key(), Timestamp(commit_ts.0.saturating_sub(1)))?;
-        let change = Change {
-            place,
-            before: before.and_then(|version| version.value),
-            after: after.value,
-        };
+        let just_before = Timestamp(commit_ts.0.saturating_sub(1));
+        let before = stored_at(view, place.key(), just_before)?.and_then(|version| version.value);
+        let mut completed = |at, value: Option<Bytes>| value.map(|value| complete(place.key(), at, value)).transpose();
+        let (before, after) = (completed(just_before, before)?, completed(commit_ts, after.value)?);
+        let change = Change { place, before, after };
         bytes += change.size_bytes();
         page.changes.push(change);
     }

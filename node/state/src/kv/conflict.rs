@@ -9,8 +9,8 @@ use std::sync::Arc;
 use super::command::{Condition, ConditionKind, Key, Op, Refusal, TxnHead, TxnId};
 use super::floors::version_floor;
 use super::intents::{self, Intent};
-use super::keys;
-use super::merged::{Merged, Versions};
+use super::merged::Merged;
+use super::newest::ChangeSearch;
 use super::scan::ScanLimits;
 use super::span::Span;
 use super::versions::{Stored, Version, newest, stored_at, version_at};
@@ -89,7 +89,7 @@ pub(super) fn check(store: &dyn Read, wanted: &Wanted) -> Result<Result<Before, 
         }
     }
     let written: Vec<&Key> = wanted.writes.keys().collect();
-    for condition in on_single_keys(store, wanted.conditions)?.iter() {
+    for condition in on_single_keys(store, wanted.conditions, start_ts)?.iter() {
         let (newest, foreign) = match written.binary_search(&&condition.key) {
             // Had another transaction an intent there, it would have been refused by now.
             Ok(place) => (before[place].as_ref().map(Newest::of_version), None),
@@ -103,9 +103,12 @@ pub(super) fn check(store: &dyn Read, wanted: &Wanted) -> Result<Result<Before, 
 }
 
 /// Replaces each claim by the conditions that every key in its range with a version or an intent is absent.
+///
+/// It may leave out keys that were deleted up to the start of the transaction, because their conditions hold.
 pub(super) fn on_single_keys<'a>(
     store: &dyn Read,
     conditions: &'a [Condition],
+    start_ts: Timestamp,
 ) -> Result<Vec<Cow<'a, Condition>>, StoreError> {
     let mut single = Vec::with_capacity(conditions.len());
     for condition in conditions {
@@ -118,7 +121,7 @@ pub(super) fn on_single_keys<'a>(
                 pairs: usize::MAX,
                 bytes: usize::MAX,
             };
-            let mut keys = Merged::open(store, &from, &to, Timestamp(u64::MAX), limits)?;
+            let mut keys = Merged::open(store, (&from, &to), Timestamp(u64::MAX), start_ts, limits)?;
             while let Some((key, _)) = keys.next()? {
                 single.push(Cow::Owned(Condition {
                     key,
@@ -158,9 +161,9 @@ fn check_read(store: &dyn Read, txn: TxnId, start_ts: Timestamp, span: &Span) ->
     {
         return Ok(None);
     }
-    let until = Timestamp(u64::MAX);
+    let changes = ChangeSearch::new(store, span, start_ts, Timestamp(u64::MAX));
     for (from, to) in span.ranges() {
-        if let Some(key) = version_between(store, &from, &to, start_ts, until)? {
+        if let Some(key) = changes.first_in(&from, &to)? {
             return Ok(Some(Refusal::ReadConflict { key }));
         }
         if let Some(met) = intents::foreign_in(store, &from, &to, txn)? {
@@ -276,24 +279,6 @@ pub(super) fn holds_at(store: &dyn Read, condition: &Condition, at: Timestamp) -
     let version = version_at(store, &condition.key, at)?;
     let exists = version.is_some_and(|version| version.exists());
     Ok(holds(condition.kind, exists))
-}
-
-/// The first key of a range with a version above `start` and not above `until`.
-pub(super) fn version_between(
-    store: &dyn Read,
-    from: &[u8],
-    to: &[u8],
-    start: Timestamp,
-    until: Timestamp,
-) -> Result<Option<Key>, StoreError> {
-    // Where the newest up to there is not above the start, no older one is.
-    let mut newest = Versions::open(store, keys::versions_in(from, to), until)?;
-    while let Some((key, version)) = newest.next()? {
-        if version.commit_ts > start {
-            return Ok(Some(key));
-        }
-    }
-    Ok(None)
 }
 
 fn in_the_way(key: &[u8], intent: Intent) -> Refusal {

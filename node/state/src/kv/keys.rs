@@ -87,7 +87,7 @@ pub(super) fn versions_in(from: &[u8], to: &[u8]) -> Bounds {
     (version_start(from), version_start(to))
 }
 
-pub(super) fn is_version(place: &[u8]) -> bool {
+pub fn is_version(place: &[u8]) -> bool {
     place.first() == Some(&VERSION)
 }
 

@@ -61,6 +61,12 @@ impl<'a> LivePair<'a> {
     }
 }
 
+/// Takes every pair for [`live_at`].
+pub fn take_all(pair: &LivePair, pairs: &mut Vec<u8>) -> Result<(), StoreError> {
+    pair.put(pairs);
+    Ok(())
+}
+
 /// Appends a number in LEB128, as postcard does.
 #[inline]
 fn put_number(bytes: &mut Vec<u8>, mut number: u64) {
@@ -71,20 +77,20 @@ fn put_number(bytes: &mut Vec<u8>, mut number: u64) {
     bytes.push(number as u8);
 }
 
-/// Reads `from <= key < to` at a snapshot, and takes the pairs that `is_wanted` agrees to. It looks at about `max_bytes`, wanted or
-/// not. The caller has refused snapshots below the version floor.
+/// Reads `from <= key < to` at a snapshot, and lets `take` put what it wants of each pair into the page. It looks at about
+/// `max_bytes`, wanted or not. The caller has refused snapshots below the version floor.
 pub fn live_at(
     view: &dyn Read,
     (from, to): (&[u8], &[u8]),
     snapshot: Timestamp,
     max_bytes: usize,
     known: &Known,
-    mut is_wanted: impl FnMut(&LivePair) -> Result<bool, StoreError>,
+    mut take: impl FnMut(&LivePair, &mut Vec<u8>) -> Result<(), StoreError>,
 ) -> Result<LivePage, StoreError> {
-    let mut merged = Merged::open(view, from, to, snapshot, STRETCH)?;
+    let mut merged = Merged::open(view, (from, to), snapshot, snapshot, STRETCH)?;
     let (mut page, mut bytes) = (LivePage::default(), 0);
     while let Some((key, found)) = merged.next()? {
-        if bytes >= max_bytes.max(1) || page.blocked.len() >= MAX_INTENTS {
+        if page.pairs.len().max(bytes) >= max_bytes.max(1) || page.blocked.len() >= MAX_INTENTS {
             page.resume = Some(key);
             break;
         }
@@ -94,10 +100,7 @@ pub fn live_at(
             Decision::Value(Some(value), commit_ts) => {
                 bytes += value.len();
                 let (key, value) = (key.as_slice(), value.as_ref());
-                let pair = LivePair { key, commit_ts, value };
-                if is_wanted(&pair)? {
-                    pair.put(&mut page.pairs);
-                }
+                take(&LivePair { key, commit_ts, value }, &mut page.pairs)?;
             }
             Decision::Ask(intent) => page.blocked.push(MetIntent { key, intent }),
         }

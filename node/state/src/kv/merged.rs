@@ -2,19 +2,16 @@
 
 use std::cmp::Ordering;
 use std::collections::VecDeque;
-use std::iter::Peekable;
 
 use super::command::Key;
 use super::intents::{self, Intent};
-use super::keys::{self, Bounds};
+use super::keys;
+use super::newest::Versions;
 use super::scan::ScanLimits;
 use super::span::after;
 use super::versions::Stored;
 use crate::ids::Timestamp;
 use crate::store::{Pairs, Read, StoreError};
-
-/// Versions above the snapshot that are stepped over before it is cheaper to seek.
-const STEPS_BEFORE_SEEK: usize = 8;
 
 /// What a key has: its version at the snapshot and its intent.
 pub(super) struct Found {
@@ -40,24 +37,29 @@ pub(super) struct Merged<'a> {
 }
 
 impl<'a> Merged<'a> {
-    /// `from <= key < to`, for pages of such limits.
+    /// `from <= key < to`, for pages of such limits. Deletions at or below `skips_up_to` may be left out.
     pub fn open(
         view: &'a dyn Read,
-        from: &[u8],
-        to: &'a [u8],
+        (from, to): (&[u8], &'a [u8]),
         snapshot: Timestamp,
+        skips_up_to: Timestamp,
         limits: ScanLimits,
     ) -> Result<Self, StoreError> {
         Ok(Merged {
             view,
             limits,
-            versions: Versions::open(view, keys::versions_in(from, to), snapshot)?,
+            versions: Versions::open(view, (from, to), snapshot, skips_up_to)?,
             ahead: VecDeque::new(),
             intents: Box::new(std::iter::empty()),
             intent: None,
             rest: Some(from.to_vec()),
             to,
         })
+    }
+
+    /// Returns a timestamp that no deletion exceeds that was left out so far.
+    pub fn skipped_since(&self) -> Timestamp {
+        self.versions.skipped_since
     }
 
     pub fn next(&mut self) -> Result<Option<(Key, Found)>, StoreError> {
@@ -115,65 +117,5 @@ impl<'a> Merged<'a> {
         };
         let (place, bytes) = pair?;
         Ok(Some((keys::parse_intent(&place), intents::parse(&bytes)?)))
-    }
-}
-
-/// Of every key of a range the newest version at or below the snapshot.
-pub(super) struct Versions<'a> {
-    view: &'a dyn Read,
-    end: Vec<u8>,
-    snapshot: Timestamp,
-    pairs: Peekable<Pairs<'a>>,
-}
-
-impl<'a> Versions<'a> {
-    pub fn open(view: &'a dyn Read, (start, end): Bounds, snapshot: Timestamp) -> Result<Self, StoreError> {
-        let pairs = view.scan(&start, &end)?.peekable();
-        Ok(Versions {
-            view,
-            end,
-            snapshot,
-            pairs,
-        })
-    }
-
-    pub fn next(&mut self) -> Result<Option<(Key, Stored)>, StoreError> {
-        let mut steps = 0;
-        while let Some(pair) = self.pairs.next() {
-            let (place, bytes) = pair?;
-            let (key, commit_ts) = keys::parse_version(&place)?;
-            if commit_ts <= self.snapshot {
-                let version = Stored::of_bytes(commit_ts, &bytes)?;
-                self.skip_older(keys::key_part(&place, commit_ts), &key)?;
-                return Ok(Some((key, version)));
-            }
-            steps += 1;
-            if steps == STEPS_BEFORE_SEEK {
-                self.seek(keys::version(&key, self.snapshot))?;
-                steps = 0;
-            }
-        }
-        Ok(None)
-    }
-
-    /// Leaves the iterator at the next key.
-    fn skip_older(&mut self, key_part: &[u8], key: &[u8]) -> Result<(), StoreError> {
-        let mut steps = 0;
-        while let Some(Ok((next, _))) = self.pairs.peek()
-            && next.starts_with(key_part)
-        {
-            self.pairs.next();
-            steps += 1;
-            if steps == STEPS_BEFORE_SEEK {
-                let (_, key_end) = keys::versions_at(key, Timestamp(0));
-                return self.seek(key_end);
-            }
-        }
-        Ok(())
-    }
-
-    fn seek(&mut self, start: Vec<u8>) -> Result<(), StoreError> {
-        self.pairs = self.view.scan(&start, &self.end)?.peekable();
-        Ok(())
     }
 }

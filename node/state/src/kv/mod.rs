@@ -19,6 +19,7 @@ mod intents;
 mod keys;
 mod live;
 mod merged;
+mod newest;
 mod one_phase;
 mod ordered;
 mod prepare;
@@ -45,8 +46,8 @@ pub use digest::{DigestScan, NotedDigest, StateDigest, digest, digest_by_scan, n
 pub use floors::{Droppable, Floors, closed_ts, droppable, record_floor, version_floor};
 pub use history::{HistoryAt, KeptVersions, history_at};
 pub use intents::{Intent, MetIntent, expired_intents, has_intents, has_many_intents, intent_of};
-pub use keys::user_key_of;
-pub use live::{LivePage, LivePair, live_at};
+pub use keys::{is_version, user_key_of};
+pub use live::{LivePage, LivePair, live_at, take_all};
 pub use one_phase::would_commit;
 pub use purge::{Purge, first_slot_to_purge};
 pub use read::{Known, ReadAt, Settled, read_at};
@@ -54,6 +55,7 @@ pub use receive::{Copied, Inheritance, Received, Reception, SplitPage};
 pub use records::{Unfinished, unfinished};
 pub use refresh::{RefreshOutcome, foreign_intents, refresh};
 pub use scan::{ScanLimits, ScanPage, scan_at, start_of_last};
+pub(crate) use span::after;
 pub use span::{ReadSet, SLOT_BYTES, Span, kind_of, kind_position, slot_end, slot_key, slot_of};
 pub use split::{Outgoing, SplitAnswer, SplitCommand, SplitState, has_ended, inheritance, is_in_queue, outgoing};
 

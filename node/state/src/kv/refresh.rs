@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 
 use super::command::{Condition, Key, Refusal, TxnHead, TxnId};
-use super::conflict::{could_falsify, failed, holds_at, on_single_keys, version_between};
+use super::conflict::{could_falsify, failed, holds_at, on_single_keys};
 use super::floors::version_floor;
 use super::intents::{self, MetIntent};
 use super::keys;
+use super::newest::ChangeSearch;
 use super::span::Span;
 use crate::ids::Timestamp;
 use crate::store::{Read, StoreError};
@@ -46,7 +47,7 @@ pub fn refresh(
         return Ok(RefreshOutcome::Refused(Refusal::ReadConflict { key }));
     }
     let mut blocked = foreign_intents(view, head.txn, reads)?;
-    for condition in &on_single_keys(view, conditions)? {
+    for condition in &on_single_keys(view, conditions, head.start_ts)? {
         let holds = holds_at(view, condition, commit_ts)?;
         match intents::foreign(view, &condition.key, head.txn)? {
             Some(intent) if !holds || could_falsify(condition.kind, &intent.op) => {
@@ -65,10 +66,12 @@ pub fn refresh(
 }
 
 fn changed(view: &dyn Read, head: &TxnHead, commit_ts: Timestamp, reads: &[Span]) -> Result<Option<Key>, StoreError> {
-    for (from, to) in reads.iter().flat_map(Span::ranges) {
-        let key = version_between(view, &from, &to, head.start_ts, commit_ts)?;
-        if key.is_some() {
-            return Ok(key);
+    for span in reads {
+        let changes = ChangeSearch::new(view, span, head.start_ts, commit_ts);
+        for (from, to) in span.ranges() {
+            if let Some(key) = changes.first_in(&from, &to)? {
+                return Ok(Some(key));
+            }
         }
     }
     Ok(None)

@@ -10,12 +10,15 @@ use super::read::{Known, Seen, see, value};
 use super::span::after;
 use super::versions::Stored;
 use crate::ids::Timestamp;
+use crate::known_ranges::RangeKind;
 use crate::store::{Pair, Read, StoreError};
 
 /// Blocking intents after which a page stops: they are asked about together, and more would wait on few answers.
 const MAX_INTENTS: usize = 128;
 /// Keys visited for one page, so that a range full of deletions cannot hold a request for ever.
 const MAX_KEYS: usize = 65_536;
+/// One page of a descending scan reaches back over at most so many dead ranges.
+const MAX_DEAD_RANGES: usize = 8;
 
 /// Where a page ends at the latest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +37,7 @@ pub struct ScanPage {
     pub blocked: Vec<MetIntent>,
     /// Where the next page starts; `None` where the range is done.
     pub resume: Option<Key>,
-    /// When the newest of what the page shows was committed, its deletions included; 0 where there is nothing.
+    /// Nothing that the page shows was committed later, and neither were its deletions. It is 0 if there is nothing.
     pub since: Timestamp,
 }
 
@@ -53,7 +56,7 @@ pub fn scan_at(
         true => Bytes::new(),
         false => value.clone(),
     };
-    let mut merged = Merged::open(view, from, to, snapshot, limits)?;
+    let mut merged = Merged::open(view, (from, to), snapshot, snapshot, limits)?;
     let mut page = ScanPage::default();
     let mut bytes = 0;
     let mut visited = 0;
@@ -64,7 +67,7 @@ pub fn scan_at(
         if full || page.blocked.len() >= MAX_INTENTS || visited >= MAX_KEYS {
             let last = passed.as_deref().or(page.pairs.last().map(|(key, _)| key.as_ref()));
             page.resume = Some(last.map_or_else(|| from.to_vec(), after));
-            return Ok(page);
+            break;
         }
         visited += 1;
         match decide(found, snapshot, known) {
@@ -84,16 +87,32 @@ pub fn scan_at(
             }
         }
     }
+    page.since = page.since.max(merged.skipped_since());
     Ok(page)
 }
 
-/// Returns a key of a range from which about `count` versions remain.
-pub fn start_of_last(view: &dyn Read, from: &[u8], to: &[u8], count: usize) -> Result<Key, StoreError> {
-    let (first, end) = keys::versions_in(from, to);
-    match view.start_of_last(&first, &end, count)? {
-        Some(place) => Ok(keys::parse_version(&place)?.0),
-        None => Ok(from.to_vec()),
+/// Returns a key of a range from which about `count` versions remain. If that key is known to be deleted at the snapshot,
+/// the count begins again before its run of deleted keys.
+pub fn start_of_last(
+    view: &dyn Read,
+    (from, to): (&[u8], &[u8]),
+    snapshot: Timestamp,
+    count: usize,
+) -> Result<Key, StoreError> {
+    let mut start = to.to_vec();
+    for _ in 0..MAX_DEAD_RANGES {
+        let (first, end) = keys::versions_in(from, &start);
+        let Some(place) = view.start_of_last(&first, &end, count)? else {
+            return Ok(from.to_vec());
+        };
+        start = keys::parse_version(&place)?.0;
+        match view.next_known_range(RangeKind::Dead, &start, &after(&start), snapshot) {
+            Some(dead) if from < dead.from.as_slice() => start = dead.from,
+            Some(_) => return Ok(from.to_vec()),
+            None => break,
+        }
     }
+    Ok(start)
 }
 
 pub(super) enum Decision {

@@ -16,6 +16,8 @@ use super::receive::{Copied, Inheritance};
 use super::records;
 use super::span::after;
 use crate::ids::PartitionId;
+use crate::ids::Timestamp;
+use crate::known_ranges::{KnownRange, RangeKind};
 use crate::store::{Pairs, Read, StoreError, Write};
 
 /// One command deletes so many rows of the queue of a cancelled split.
@@ -180,6 +182,14 @@ impl Read for Queueing<'_> {
 
     fn scan<'a>(&'a self, from: &[u8], to: &[u8]) -> Result<Pairs<'a>, StoreError> {
         self.store.scan(from, to)
+    }
+
+    fn next_known_range(&self, kind: RangeKind, from: &[u8], to: &[u8], up_to: Timestamp) -> Option<KnownRange> {
+        self.store.next_known_range(kind, from, to, up_to)
+    }
+
+    fn keep_known_range(&self, kind: RangeKind, range: KnownRange) {
+        self.store.keep_known_range(kind, range);
     }
 }
 

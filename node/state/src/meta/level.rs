@@ -70,6 +70,8 @@ pub const LEVEL_OF_DATABASES: u32 = 3;
 pub const LEVEL_OF_PURGES: u32 = 4;
 /// The catalogue knows the hosts of the members, and placement keeps copies apart by them.
 pub const LEVEL_OF_HOSTS: u32 = 4;
+/// The large values of nodes are stored beside their records.
+pub const LEVEL_OF_LARGE_VALUES: u32 = 4;
 /// One member holds the projections of the graph algorithms for all others.
 pub const LEVEL_OF_PROJECTIONS: u32 = 3;
 /// A value can be a vector or a UUID.

@@ -7,6 +7,7 @@ mod databases;
 mod disks;
 mod follower;
 mod jobs;
+mod large_values;
 mod restore;
 mod rules;
 mod s3;

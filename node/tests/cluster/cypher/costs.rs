@@ -230,3 +230,15 @@ fn a_grown_cluster_needs_no_more_requests_than_one_that_was_founded_so() {
         .await;
     });
 }
+
+#[test]
+fn writers_that_all_update_the_same_nodes_run_each_statement_once() {
+    const SHARED: &str = "UNWIND [1, 2, 3] AS id MATCH (u:User {id: id}) SET u.score = $a CREATE (u)-[:NOTED]->(:Note)";
+    simulate(async {
+        let (cluster, writers) = loaded_cluster(AUTOMATIC).await;
+        cost(&cluster, &writers, 8, &[SHARED]).await;
+        let gateway = cluster.running(cluster.meta_leader().await).gateway().unwrap();
+        let repeated = gateway.outcomes().retried.get();
+        assert!(repeated < STATEMENTS as u64 / 5, "{repeated} of {STATEMENTS}");
+    });
+}

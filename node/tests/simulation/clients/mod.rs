@@ -1,5 +1,6 @@
 //! The clients of a scenario. They run random transactions, and record what they are told.
 
+pub mod application;
 pub mod cypher;
 pub mod drivers;
 mod routing;
@@ -23,6 +24,7 @@ use crate::model::{LISTS, Step, Values};
 
 const CYPHER_CLIENTS: usize = 4;
 const TYPED_CLIENTS: usize = 2;
+const APPLICATION_CLIENTS: usize = 2;
 /// A client gives up a request after this time.
 const TIMEOUT: Duration = Duration::from_secs(6);
 /// The clients act in rounds. Their transactions then overlap, although they cost little processor time.
@@ -53,6 +55,9 @@ impl Clients {
             session.run(&constraint, 0.into()).unwrap();
         }
         session.run(&tag_constraint(0), 0.into()).unwrap();
+        for statement in application::SETUP.into_iter().chain(["CALL db.awaitIndexes()"]) {
+            session.run(statement, 0.into()).unwrap();
+        }
         self.history.lock().unwrap().unique_tags.push(elapsed()..Duration::MAX);
         typed::create_lists(cluster, 0..LISTS).await
     }
@@ -80,6 +85,10 @@ impl Clients {
         for _ in 0..CYPHER_CLIENTS {
             let clients = self.clone();
             tasks.spawn_blocking(move || cypher::run_client(&clients));
+        }
+        for _ in 0..APPLICATION_CLIENTS {
+            let clients = self.clone();
+            tasks.spawn_blocking(move || application::run_client(&clients));
         }
         for _ in 0..TYPED_CLIENTS {
             tasks.spawn(typed::run_client(self.clone(), cluster.client(), list_ids.to_vec()));

@@ -283,6 +283,14 @@ impl LocalGraph for LocalReplicas {
         })
     }
 
+    fn stored_value(&mut self, key: &[u8]) -> Option<Arc<[u8]>> {
+        let mut buffer = SmallVec::new();
+        let key = stored(self.database, key, &mut buffer);
+        self.read(key, Kind::Node, |reader, view| {
+            reader.node(view, key).map(|extract| (extract.bytes, extract.since))
+        })
+    }
+
     fn cached_node(&mut self, id: EntityId) -> Result<Option<Arc<[u8]>>, NeedsLoad> {
         let may_load = mem::replace(&mut self.reader.may_load, false);
         self.reader.take_miss();

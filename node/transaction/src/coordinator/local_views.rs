@@ -83,6 +83,10 @@ impl LocalViews {
     }
 }
 
+fn covers_many_slots(read: &Read) -> bool {
+    matches!(read, Read::ScanSlots(_) | Read::Count(_) | Read::IncidentNodes { .. })
+}
+
 /// The partitions whose local replicas could not be opened, and until when they are avoided.
 #[derive(Default)]
 pub(super) struct LaggingReplicas(Mutex<BTreeMap<PartitionId, Instant>>);
@@ -134,7 +138,7 @@ impl Coordinator {
 
         let blocks_scan = |(partition, reads): (&PartitionId, &Vec<(usize, Read)>)| {
             let view = views.open.get(partition)?;
-            let mut scans = reads.iter().filter(|(_, read)| matches!(read, Read::ScanSlots(_)));
+            let mut scans = reads.iter().filter(|(_, read)| covers_many_slots(read));
             let is_blocked = scans.any(|(_, scan)| view.for_read(scan).is_none());
             is_blocked.then(|| self.partitions.local_replica(*partition))?
         };

@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 
 use bytes::Bytes;
+use kotoba_graph::large_values::{is_lean, is_stored_lean, unseparated};
 use kotoba_graph::{key, sound};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Answer, Command, Key, Known, LivePair, Span, live_at, slot_key, slot_of, version_floor};
@@ -13,6 +14,7 @@ use super::small::Size;
 use super::{PartitionLeader, blocking, wrong_answer};
 use crate::message::{Failure, Reply};
 use crate::view::evaluate::Evaluated;
+use crate::view::large_values::joined_at;
 
 const MAX_PAGE_BYTES: usize = 1 << 20;
 
@@ -28,24 +30,31 @@ impl PartitionLeader {
             from: from.clone(),
             to: to.clone(),
         };
-        let is_wanted = |pair: &LivePair| match key::is_of_graph(pair.key) {
-            true => sound::check(pair.key, pair.value)
-                .map(|()| true)
-                .map_err(StoreError::new),
-            false => Ok(false),
-        };
         let look = move |view: &dyn View, known: &Known| {
             if snapshot < version_floor(view)? {
                 return Ok(Evaluated::TooOld);
             }
-            let page = live_at(
-                view,
-                (&from, &to),
-                snapshot,
-                max_bytes.min(MAX_PAGE_BYTES),
-                known,
-                is_wanted,
-            )?;
+            let mut blocked = Vec::new();
+            let take = |pair: &LivePair, pairs: &mut Vec<u8>| {
+                if !key::is_of_graph(pair.key) {
+                    return Ok(());
+                }
+                let mut whole = None;
+                if is_lean(pair.value) {
+                    let lean = Bytes::copy_from_slice(pair.value);
+                    whole = Some(unseparated(
+                        joined_at(view, (pair.key, lean), snapshot, known, &mut blocked)?.into(),
+                    ));
+                }
+                let value = whole.as_deref().unwrap_or(pair.value);
+                if blocked.is_empty() {
+                    sound::check(pair.key, value).map_err(StoreError::new)?;
+                    LivePair { value, ..*pair }.put(pairs);
+                }
+                Ok(())
+            };
+            let mut page = live_at(view, (&from, &to), snapshot, max_bytes.min(MAX_PAGE_BYTES), known, take)?;
+            page.blocked.append(&mut blocked);
             Ok(match page.blocked.is_empty() {
                 true => Evaluated::Answers((page.pairs.into(), page.resume)),
                 false => Evaluated::Blocked(page.blocked),
@@ -90,6 +99,9 @@ fn check(pairs: &[u8], slots: RangeInclusive<u16>, snapshot: Timestamp) -> Resul
                 "timestamp {} is not in the snapshot {snapshot}",
                 pair.commit_ts
             ));
+        }
+        if key::is_record(pair.key) && is_stored_lean(pair.value) {
+            return Err("a record has a format that no backup has".to_owned());
         }
         sound::check(pair.key, pair.value).map_err(|error| error.to_string())?;
     }

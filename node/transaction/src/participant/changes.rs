@@ -9,6 +9,7 @@ use super::small::Size;
 use super::{PartitionLeader, failure};
 use crate::message::{Failure, Reply};
 use crate::view::evaluate::Evaluated;
+use crate::view::large_values::joined_at;
 
 const MAX_PAGE_BYTES: usize = 1 << 20;
 
@@ -39,7 +40,9 @@ impl PartitionLeader {
             if !unrecorded.is_empty() {
                 return Ok(Evaluated::Blocked(unrecorded));
             }
-            let page = changes_at(view, &from, snapshot, max_bytes.min(MAX_PAGE_BYTES))?;
+            // No intent is in the way any more.
+            let join = |key: &[u8], at, record| joined_at(view, (key, record), at, known, &mut Vec::new());
+            let page = changes_at(view, &from, snapshot, max_bytes.min(MAX_PAGE_BYTES), join)?;
             for change in &page.changes {
                 for record in [&change.before, &change.after].into_iter().flatten() {
                     sound::check(change.place.key(), record).map_err(StoreError::new)?;

@@ -325,7 +325,7 @@ fn digest_with_copies(view: &dyn View, first: u16, middle: u16) -> Result<StateD
             Timestamp(u64::MAX),
             PAGE_BYTES,
             &Known::new(),
-            |_| Ok(true),
+            state::take_all,
         )?;
         for pair in LivePair::all_in(&page.pairs) {
             let pair = pair?;

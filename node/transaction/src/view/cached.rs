@@ -4,6 +4,9 @@
 
 use std::sync::Arc;
 
+use kotoba_cache::summary::{SLOTS_OF_A_REGION, counts_of_region, counts_of_slot};
+use kotoba_graph::count::Counts;
+use kotoba_graph::id::SLOTS;
 use kotoba_graph::key;
 use kotoba_graph::local::{CHUNKS, Halves, Ids, MAX_JOINED_HALVES, Wanted, WantedChunk};
 use kotoba_graph::read::edge_of_half;
@@ -44,6 +47,8 @@ pub struct CacheReader {
     /// A result was none only because the reader may not load.
     has_missed: bool,
     evictions: usize,
+    /// The newest write of a label that the cached counts of the regions show.
+    labels_since: Option<Timestamp>,
 }
 
 /// Tells that a list is cached in chunks. It is cached under the prefix of the list as a key, which no write has.
@@ -114,6 +119,7 @@ impl CacheReader {
             has_met_full_cache: false,
             has_missed: false,
             evictions: 0,
+            labels_since: None,
         }
     }
 
@@ -157,7 +163,7 @@ impl CacheReader {
         Some(Extract { bytes, since })
     }
 
-    /// Returns the record of a node. A commit that only checks the node's existence caches an empty extract.
+    /// Returns a stored record, or what holds large values. A commit that only checks the node's existence caches an empty extract.
     pub fn node(&mut self, view: &dyn View, key: &[u8]) -> Option<Extract> {
         let cached = view
             .extract(Scope::Key, key)
@@ -176,7 +182,7 @@ impl CacheReader {
         let ReadAt::Value { value, since } = read_at(view, key, NEWEST, &Known::new()).ok()? else {
             return None;
         };
-        let value = value.filter(|value| sound::check(key, value).is_ok())?;
+        let value = value.filter(|value| sound::check_stored(key, value).is_ok())?;
         self.loaded_keys += KEYS_PER_SEEK + value.len() / 256;
         let bytes = Arc::from(&value[..]);
         if !is_worth_caching(Scope::Key, &bytes) {
@@ -302,7 +308,10 @@ impl CacheReader {
         }
         if wanted.records {
             self.loaded_keys += page.pairs.len() * KEYS_PER_SEEK / 2;
-            let is_sound = page.pairs.iter().all(|(key, record)| sound::check(key, record).is_ok());
+            let is_sound = page
+                .pairs
+                .iter()
+                .all(|(key, record)| sound::check_stored(key, record).is_ok());
             is_sound.then_some(())?;
         }
         let halves = Halves::pack(prefix, &page.pairs, wanted.records)?;
@@ -353,6 +362,10 @@ impl CacheReader {
                 .is_none()
                 .then_some((Ids(extract.bytes), extract.since));
         }
+        if let Some(since) = self.may_load.then(|| self.lacks_label_since(view, prefix)).flatten() {
+            let extract = self.keep(view, Scope::WithoutLastId, prefix, Arc::default(), since);
+            return Some((Ids(extract.bytes), since));
+        }
         let limits = ScanLimits {
             pairs: match key::index::follows_its_entity(prefix) {
                 true => MAX_ENTRIES_OF_A_VALUE,
@@ -368,6 +381,24 @@ impl CacheReader {
         let ids = Ids::pack(prefix, &page.pairs)?;
         self.keep(view, Scope::WithoutLastId, prefix, ids.0.clone(), page.since);
         Some((ids, page.since))
+    }
+
+    /// The cached counts of a slot can show that no node there has a label. This saves most seeks in the first scan of a small label.
+    ///
+    /// All slots get the same timestamp if possible, because they can then share one entry of the cache.
+    fn lacks_label_since(&mut self, view: &dyn View, prefix: &[u8]) -> Option<Timestamp> {
+        let label = key::label_of_prefix(prefix)?;
+        let counts = view.extract(Scope::Summary, &counts_of_slot(prefix))?;
+        Counts::lacks(&counts.bytes, &label).then_some(())?;
+        if self.labels_since.is_none_or(|since| since < counts.since) {
+            let mut of_region = prefix.to_vec();
+            let regions = (0..SLOTS / SLOTS_OF_A_REGION).filter_map(|region| {
+                of_region[0] = region as u8;
+                view.extract(Scope::Summary, &counts_of_region(&of_region))
+            });
+            self.labels_since = regions.map(|counts| counts.since).max();
+        }
+        self.labels_since.filter(|since| counts.since <= *since)
     }
 
     fn load_range(&mut self, view: &dyn View, prefix: &[u8], limits: ScanLimits, keys_only: bool) -> Option<ScanPage> {
@@ -476,6 +507,25 @@ mod tests {
         assert_eq!((halves.len(), since), (10_001, Timestamp(10_001)));
         assert!((1..halves.len()).all(|position| halves.get(position - 1) < halves.get(position)));
         assert!((1..200).contains(&loaded_keys), "{loaded_keys}");
+    }
+
+    #[test]
+    fn the_counts_of_a_slot_spare_the_seek_for_a_label_that_it_lacks() {
+        let replica = Replica {
+            store: MemoryStore::default(),
+            cache: NodeCache::new(&NodeCacheBudget::new(16 << 20), 0),
+        };
+        let prefix = |label| key::label_everywhere(label).in_slot(EntityId::for_node(1).slot()).0;
+        let counts = Counts([("Present".to_owned(), 1)].into());
+        for (subject, since) in [(counts_of_slot(&prefix("")), 5), (counts_of_region(&prefix("")), 9)] {
+            let (bytes, since) = (counts.encode().into(), Timestamp(since));
+            replica.keep_extract(Scope::Summary, &subject, Extract { bytes, since }, Admit::ByEvicting);
+        }
+        let mut reader = CacheReader::new();
+        let (ids, since) = reader.ids(&replica, &prefix("Absent")).unwrap();
+        assert_eq!((ids.iter().len(), since, reader.loaded_keys), (0, Timestamp(9), 0));
+        reader.ids(&replica, &prefix("Present")).unwrap();
+        assert_eq!(reader.loaded_keys, KEYS_PER_SEEK);
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use kotoba_graph::key;
+use kotoba_graph::large_values::is_lean;
 use kotoba_graph::local::Wanted;
 use kotoba_graph::query::PAGE_PAIRS;
 use kotoba_graph::read::{Answer, Pair, Read, SlotScan};
@@ -14,6 +15,7 @@ use kotoba_state::store::{Extract, Read as View, StoreError};
 use crate::message::Newest;
 use crate::view::Found;
 use crate::view::cached::CacheReader;
+use crate::view::large_values::{joined, joined_at};
 use crate::view::search::search;
 
 /// Bytes of one request's answer, with room for its frame below the limit of a message between members.
@@ -66,9 +68,29 @@ pub fn history(
         pairs: limit as usize,
         bytes: MAX_ANSWER_BYTES,
     };
-    Ok(match history_at(view, key, snapshot, limits, known)? {
-        HistoryAt::Kept(kept) => Evaluated::Answers(kept),
-        HistoryAt::Blocked(intent) => Evaluated::Blocked(vec![intent]),
+    let stored = match history_at(view, key, snapshot, limits, known)? {
+        HistoryAt::Kept(stored) => stored,
+        HistoryAt::Blocked(intent) => return Ok(Evaluated::Blocked(vec![intent])),
+    };
+    let (mut versions, mut more, mut blocked, mut bytes) = (Vec::new(), stored.more, Vec::new(), 0);
+    for (commit_ts, record) in stored.versions {
+        if bytes >= MAX_ANSWER_BYTES {
+            more = true;
+            break;
+        }
+        let record = record.map(|record| joined_at(view, (key, record), commit_ts, known, &mut blocked));
+        let record = record.transpose()?;
+        // The large value of an old version can be collected before its record is.
+        if !versions.is_empty() && record.as_deref().is_some_and(is_lean) && commit_ts < state::version_floor(view)? {
+            more = false;
+            break;
+        }
+        bytes += record.as_ref().map_or(0, Bytes::len);
+        versions.push((commit_ts, record));
+    }
+    Ok(match blocked.is_empty() {
+        true => Evaluated::Answers(KeptVersions { versions, more }),
+        false => Evaluated::Blocked(blocked),
     })
 }
 
@@ -175,7 +197,14 @@ impl<'a> Reader<'a> {
     }
 
     fn get(&mut self, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
-        if key::is_node(key)
+        let value = self.get_stored(key)?;
+        value
+            .map(|value| joined(key, value, |key| self.get_stored(key)))
+            .transpose()
+    }
+
+    fn get_stored(&mut self, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
+        if (key::is_node(key) || key::is_large_value(key))
             && let Some(Extract { bytes, since }) = self.cache.node(self.view, key)
             && since <= self.snapshot
         {
@@ -211,15 +240,22 @@ impl<'a> Reader<'a> {
     }
 
     fn scan_back(&mut self, from: &[u8], to: &[u8], limit: usize) -> Result<Answer, StoreError> {
-        let count = limit.clamp(1, DEFAULT_PAIRS);
-        let mut start = state::start_of_last(self.view, from, to, count)?;
+        let mut count = limit.clamp(1, DEFAULT_PAIRS);
+        let mut start = state::start_of_last(self.view, (from, to), self.snapshot, count)?;
+        let mut may_widen = true;
         let bytes_left = self.bytes_left;
         loop {
             self.bytes_left = bytes_left;
             let (pairs, resume) = self.page(&start, to, usize::MAX, false)?;
             // The answer has to reach the end of the range. A page that does not is left to a later read.
             if let Some(resume) = resume.filter(|resume| self.blocked.is_empty() && resume.as_slice() < to) {
-                start = resume;
+                (start, may_widen) = (resume, false);
+                continue;
+            }
+            // Only a page that is long enough makes its deleted keys a known range, which later scans can pass over.
+            if may_widen && pairs.is_empty() && self.blocked.is_empty() && from < &start[..] && count < DEFAULT_PAIRS {
+                count = DEFAULT_PAIRS.min(count * 4);
+                start = state::start_of_last(self.view, (from, to), self.snapshot, count)?;
                 continue;
             }
             let rest = (from < start.as_slice()).then(|| Read::ScanBack {
@@ -310,9 +346,31 @@ impl<'a> Reader<'a> {
         let page = scan_at(self.view, from, to, self.snapshot, limits, keys_only, self.known)?;
         self.blocked.extend(page.blocked);
         self.since = self.since.max(page.since);
-        let pairs = page.pairs;
-        self.spend(pairs.iter().map(|(key, value)| key.len() + value.len()).sum());
-        Ok((pairs, page.resume))
+        let (mut pairs, mut resume) = (page.pairs, page.resume);
+        let (mut count, mut has_joined) = (0, false);
+        for (key, value) in &mut pairs {
+            if is_lean(value) {
+                *value = joined_at(
+                    self.view,
+                    (key, value.clone()),
+                    self.snapshot,
+                    self.known,
+                    &mut self.blocked,
+                )?;
+                has_joined = true;
+            }
+            self.spend(key.len() + value.len());
+            count += 1;
+            if has_joined && self.bytes_left == 0 {
+                break;
+            }
+        }
+        // The large values have filled the page earlier than the scan has thought.
+        if count < pairs.len() {
+            pairs.truncate(count);
+            resume = pairs.last().map(|(key, _)| key::successor(key));
+        }
+        Ok((pairs, resume))
     }
 
     pub fn spend(&mut self, bytes: usize) {

@@ -4,6 +4,7 @@ pub mod cached;
 pub mod evaluate;
 pub mod fetch;
 mod incidence;
+pub mod large_values;
 mod search;
 mod summaries;
 

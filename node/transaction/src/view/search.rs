@@ -5,9 +5,11 @@
 
 use std::sync::Arc;
 
+use super::large_values::joined_at;
 use bytes::Bytes;
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key::{self, index::entity_of};
+use kotoba_graph::large_values::is_lean;
 use kotoba_graph::read::{Answer, Read, SlotScan};
 use kotoba_graph::record::{Locator, RecordRef};
 use kotoba_graph::schema::{Definition, Digest, Method};
@@ -260,6 +262,10 @@ impl Loader<'_> {
                     continue;
                 }
             };
+            let bytes = joined_at(self.view, (&key, bytes), at, known, &mut loaded.blocked)?;
+            if is_lean(&bytes) && !loaded.blocked.is_empty() {
+                continue;
+            }
             sound::check(&key, &bytes).map_err(StoreError::new)?;
             let record = match self.definition.of_edges {
                 true => RecordRef::of_edge(&bytes),

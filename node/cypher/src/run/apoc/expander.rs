@@ -3,11 +3,12 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use kotoba_graph::id::EntityId;
+use kotoba_graph::pick;
 
 use super::edge_filter::EdgeFilter;
 use super::options::Config;
 use super::path::{Step, Steps};
-use crate::changes::Entity;
+use crate::changes::{Entity, damaged};
 use crate::datum::{Datum, Map};
 use crate::error::{Error, Result, quoted};
 use crate::function::entity_of;
@@ -83,7 +84,7 @@ impl<'a> Expander<'a> {
         for start in call.arguments[0].as_elements() {
             let node =
                 node_of(start).ok_or_else(|| call.failure("startNode must be a node, an id, or a list of these"))?;
-            if context.record(&Entity::Node(node)).await?.is_none() {
+            if context.lean_record(&Entity::Node(node)).await?.is_none() {
                 return Err(call.failure(format!("there is no node {}", node.to_short())));
             }
             if !expander.options.is_about_nodes || expander.visit(node, None) {
@@ -193,8 +194,8 @@ impl<'a> Expander<'a> {
         }
         let filter = &filters[(step.depth - usize::from(!begins_at_start)) % filters.len()];
         let node = Entity::Node(step.node);
-        let record = self.context.live_record(&node).await?;
-        let labels = node.decode(&record)?.labels;
+        let record = self.context.live_lean_record(&node).await?;
+        let labels = pick::labels(&record).map_err(damaged)?;
         let is_own = |label: &String| label == "*" || labels.contains(&label.as_str());
         let has = |wanted| {
             filter

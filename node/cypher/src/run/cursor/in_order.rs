@@ -48,8 +48,8 @@ impl<'a> ScanInOrder<'a> {
             Datum::Float(least) => least as u64,
             _ => 0,
         };
-        let changed = lock(&context.changes).changed_nodes();
-        context.work(changed + usize::from(SLOTS)).await;
+        let (added, examined) = lock(&context.changes).added_nodes(label);
+        context.work(examined + usize::from(SLOTS)).await;
         let key_of = |node| label.map_or_else(|| key::node(node), |label| key::label(label, node));
         let unread = short_id::ascending_from(least).map(|nodes| Unread {
             slot: nodes.start().slot(),
@@ -61,13 +61,12 @@ impl<'a> ScanInOrder<'a> {
                 keys_only: true,
             },
         });
-        let changes = lock(&context.changes);
         ScanInOrder {
             context,
             column,
             label,
             unread: unread.collect(),
-            found: changes.added_nodes(label).map(|node| (node.to_short(), node)).collect(),
+            found: added.into_iter().map(|node| (node.to_short(), node)).collect(),
             charge: context.meter.open(),
         }
     }

@@ -133,9 +133,9 @@ impl<'a> Scan<'a> {
 
     async fn add_own_nodes(&mut self) {
         self.has_own_nodes = true;
-        let changed = lock(&self.context.changes).changed_nodes();
-        self.context.work(changed).await;
-        let found = VecDeque::from_iter(lock(&self.context.changes).added_nodes(self.label.as_deref()));
+        let (added, examined) = lock(&self.context.changes).added_nodes(self.label.as_deref());
+        self.context.work(examined).await;
+        let found = VecDeque::from(added);
         self.stretches
             .extend((!found.is_empty()).then_some(Stretch { found, unread: None }));
     }

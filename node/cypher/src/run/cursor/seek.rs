@@ -60,7 +60,7 @@ impl Cursor for Seek<'_> {
 
 async fn find(context: &Context, id: EntityId, is_edge: bool) -> Result<Option<Datum>> {
     if !is_edge {
-        return Ok(context.record(&Entity::Node(id)).await?.map(|_| Datum::Node(id)));
+        return Ok(context.lean_record(&Entity::Node(id)).await?.map(|_| Datum::Node(id)));
     }
     let changed = lock(&context.changes).edge(id);
     if let Some(edge) = changed {

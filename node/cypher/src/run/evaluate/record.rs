@@ -2,9 +2,8 @@
 
 use std::borrow::Cow;
 
-use kotoba_graph::pick;
-use kotoba_graph::record::RecordRef;
-use kotoba_graph::value::Value;
+use kotoba_graph::value::{Value, ValueRef};
+use kotoba_graph::{pick, record};
 
 use super::conditional::Narrowing;
 use super::values::{compute, runs};
@@ -62,7 +61,8 @@ impl Evaluator<'_> {
     pub(super) async fn has_labels(&mut self, subject: &Expr, labels: &Labels, rows: &[Position]) -> Result<Values> {
         let context = self.context;
         let subjects = self.evaluate(subject, rows).await?;
-        let of_node = |record: &[u8]| Ok(Datum::Boolean(has_labels(record, labels)?));
+        let test = |record: &[u8]| has_labels(record, labels).map(Datum::Boolean);
+        let of_node = |record: &[u8]| Some(test(record));
         let of_other = |value: &Datum| match value {
             Datum::Node(_) => None,
             Datum::Null => Some(Ok(Datum::Null)),
@@ -75,9 +75,9 @@ impl Evaluator<'_> {
         if !found.missed.is_empty() {
             let test = async |node| {
                 context
-                    .record(&node)
+                    .lean_record(&node)
                     .await?
-                    .map_or(Ok(Datum::Boolean(false)), |record| of_node(&record))
+                    .map_or(Ok(Datum::Boolean(false)), |record| test(&record))
             };
             let missed = found.missed.iter().filter_map(|index| Entity::of(subjects.get(*index)));
             found.complete(join(missed.map(test)).await?);
@@ -91,7 +91,7 @@ impl Evaluator<'_> {
         column: Option<Column>,
         subjects: &Values,
         rows: &[Position],
-        of_node: impl Fn(&[u8]) -> Result<Datum> + Send + Sync,
+        of_node: impl Fn(&[u8]) -> Option<Result<Datum>> + Send + Sync,
         of_other: impl Fn(&Datum) -> Option<Result<Datum>> + Send + Sync,
     ) -> Result<fetch::Fetched> {
         let kept = match (&self.input, column, subjects) {
@@ -177,42 +177,59 @@ impl Evaluator<'_> {
 pub async fn prefetch(context: &Context, values: &[Datum]) -> Result<()> {
     if values.iter().filter(|value| value.is_entity()).count() > 1 {
         let skip = |value: &Datum| (!value.is_entity()).then_some(Ok(Datum::Null));
-        let found = fetch::of_nodes(context, values, None, |_| Ok(Datum::Null), skip).await?;
+        let found = fetch::of_nodes(context, values, None, |_| Some(Ok(Datum::Null)), skip).await?;
         let missed = found.missed.iter().filter_map(|index| Entity::of(&values[*index]));
-        join(missed.map(async |entity| context.record(&entity).await.map(drop))).await?;
+        join(missed.map(async |entity| context.lean_record(&entity).await.map(drop))).await?;
     }
     Ok(())
 }
 
 pub async fn property(context: &Context, subject: &Datum, key: &str) -> Result<Datum> {
     let value = match Entity::of(subject) {
-        Some(node @ Entity::Node(_)) => node_property(&context.live_record(&node).await?, key),
-        Some(edge @ Entity::Edge(_)) => edge_property(&context.live_record(&edge).await?, key),
+        Some(entity) => {
+            let of_record = if entity.edge_type().is_some() {
+                edge_property
+            } else {
+                node_property
+            };
+            let record = context.live_lean_record(&entity).await?;
+            match of_record(&record, key) {
+                Some(value) => value,
+                None => {
+                    let joined = Box::pin(context.join(&entity, &record, Some(&[key.to_owned()]))).await?;
+                    of_record(&joined, key).expect("a joined record has no references")
+                }
+            }
+        }
         None => field(subject, key),
     };
     value?.charged(&context.meter)
 }
 
 #[inline]
-fn node_property(record: &[u8], key: &str) -> Result<Datum> {
-    Ok(pick::node_property(record, key)
-        .map_err(damaged)?
-        .as_ref()
-        .map_or(Datum::Null, Datum::from))
+fn node_property(record: &[u8], key: &str) -> Option<Result<Datum>> {
+    inline_value(pick::node_property(record, key))
 }
 
 #[inline]
-fn edge_property(record: &[u8], key: &str) -> Result<Datum> {
-    Ok(pick::edge_property(record, key)
-        .map_err(damaged)?
-        .as_ref()
-        .map_or(Datum::Null, Datum::from))
+fn edge_property(record: &[u8], key: &str) -> Option<Result<Datum>> {
+    inline_value(pick::edge_property(record, key))
+}
+
+/// Returns none if the value is stored beside the record.
+#[inline]
+fn inline_value(picked: std::result::Result<Option<ValueRef>, record::Error>) -> Option<Result<Datum>> {
+    match picked {
+        Ok(value) => Some(Ok(value.as_ref().map_or(Datum::Null, Datum::from))),
+        Err(record::Error::LargeValue) => None,
+        Err(error) => Some(Err(damaged(error))),
+    }
 }
 
 fn has_labels(record: &[u8], labels: &Labels) -> Result<bool> {
     match labels {
         Labels::Name(name) => pick::has_label(record, name).map_err(damaged),
-        _ => Ok(labels.matches(&RecordRef::of_node(record).map_err(damaged)?.labels)),
+        _ => Ok(labels.matches(&pick::labels(record).map_err(damaged)?)),
     }
 }
 
@@ -270,13 +287,22 @@ async fn part_of(context: &Context, part: RecordPart, subject: &Datum) -> Result
     Ok(match (part, Entity::of(subject)) {
         _ if subject.is_null() => Datum::Null,
         (RecordPart::Labels, Some(node)) => {
-            let record = context.live_record(&node).await?;
-            node.decode(&record)?.labels.into_iter().map(Datum::from).collect()
+            let record = context.live_lean_record(&node).await?;
+            let labels = pick::labels(&record).map_err(damaged)?;
+            labels.into_iter().map(Datum::from).collect()
         }
         (RecordPart::Cid, Some(entity)) => entity
             .content_id(&context.live_record(&entity).await?)?
             .to_string()
             .into(),
+        (RecordPart::Keys, Some(entity)) if !context.is_deleted(&entity) => {
+            let record = context.live_lean_record(&entity).await?;
+            let record = entity.decode_lean(&record)?;
+            let inline = record.properties.iter().map(|(name, _)| *name);
+            let mut names = Vec::from_iter(inline.chain(record.references.iter().map(|reference| reference.name)));
+            names.sort_unstable();
+            names.into_iter().map(Datum::from).collect()
+        }
         (RecordPart::Keys, _) => entries(context, subject)
             .await?
             .keys()

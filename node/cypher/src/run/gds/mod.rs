@@ -143,7 +143,7 @@ async fn virtual_path(context: &Context, [ids, costs, index]: [Option<&Datum>; 3
     for chunk in nodes.chunks(context.batch_rows()) {
         prefetch(context, &Vec::from_iter(chunk.iter().copied().map(Datum::Node))).await?;
         for node in chunk {
-            if context.record(&Entity::Node(*node)).await?.is_none() {
+            if context.lean_record(&Entity::Node(*node)).await?.is_none() {
                 return Ok(Datum::Null);
             }
         }

@@ -133,7 +133,7 @@ async fn write_item(context: &Context, page: &Page, item: usize) -> Result<Optio
         let Some(id) = id else {
             return Ok(None);
         };
-        let Some(record) = context.record(&Entity::Node(id)).await? else {
+        let Some(record) = context.lean_record(&Entity::Node(id)).await? else {
             return Ok(None);
         };
         nodes.push((id, record));

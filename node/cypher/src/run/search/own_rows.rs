@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use kotoba_graph::id::Slot;
 use kotoba_graph::key::index::Prefix;
+use kotoba_graph::large_values::is_lean;
 use kotoba_graph::schema::{Method, Rule};
 use kotoba_search::{Builder, Rows};
 
@@ -21,7 +22,7 @@ pub(super) struct OwnRows(BTreeMap<u32, (Rows, Charge)>);
 
 impl OwnRows {
     pub async fn of(context: &Context, rule: &Rule, method: Method) -> Result<Rows> {
-        let records = {
+        let mut records = {
             let changes = lock(&context.changes);
             let entities = changes.indexed(&Prefix::of_search(rule.id).range(&[]));
             Vec::from_iter(entities.filter_map(|entity| Some((changes.record(&entity)??, entity))))
@@ -30,6 +31,11 @@ impl OwnRows {
             return Ok(Rows::default());
         }
         context.work(records.len()).await;
+        let mut charge_of_values = context.meter.open();
+        for (record, entity) in records.iter_mut().filter(|(record, _)| is_lean(record)) {
+            *record = context.join(entity, record, Some(&rule.definition.properties)).await?;
+            charge_of_values.add(record.len())?;
+        }
         // These rows never meet stored ones, so a part of the content id can serve as their digest.
         let mut names = Vec::with_capacity(records.len());
         for (record, entity) in &records {

@@ -161,7 +161,8 @@ async fn measure(
     similarity: Similarity,
 ) -> Result<Option<Hit>> {
     let entity = index.entity_of(candidate)?;
-    let Some(record) = call.context.record(&entity).await? else {
+    let names = &index.rule.definition.properties;
+    let Some(record) = call.context.record_with(&entity, Some(names)).await? else {
         return Ok(None);
     };
     Ok(match index.rule.definition.indexed(&entity.decode(&record)?) {

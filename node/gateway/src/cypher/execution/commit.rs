@@ -199,6 +199,7 @@ impl Attempt {
             locks.confirm_explicit().await.map_err(Failure::from)?;
         }
         let (mutation, schema, claims) = self.mutation().await?;
+        self.gateway.check_fits_into_batch(&mutation)?;
         let written = Vec::from_iter(mutation.writes.keys().cloned());
         let (mut writes, conditions, _) = to_write(
             mutation,
@@ -208,7 +209,8 @@ impl Attempt {
                 schema_version: schema.version,
                 format: self.gateway.schemas.record_format(),
             },
-        );
+        )
+        .map_err(Failure::from)?;
         let has_claims = !claims.is_empty();
         writes.conditions.extend(claims);
         self.claims_unread = false;

@@ -2,7 +2,8 @@
 
 use std::collections::HashSet;
 
-use kotoba_state::kv::Key;
+use kotoba_graph::key;
+use kotoba_state::kv::{Key, Span};
 use kotoba_state::meta::LEVEL_OF_LOCKS;
 use kotoba_transaction::Writes;
 use kotoba_transaction::lock::{Acquired, LockError, LockSet, Locks, OutOfOrder};
@@ -71,6 +72,35 @@ impl Attempt {
         keys
     }
 
+    /// Returns the locks to take before the first statement of a transaction runs.
+    pub(super) fn early_locks(&self) -> Option<LockSet> {
+        let running = self.running.as_ref().filter(|running| running.run.is_none())?;
+        let statement = &running.inputs.statement;
+        let has_begun = self.snapshot.is_some() || self.locking.locks.is_some() || !self.changes.is_empty();
+        if has_begun || !statement.plan.writes || statement.plan.has_batches {
+            return None;
+        }
+        let nodes = self.gateway.contention.usual_nodes(statement.fingerprint);
+        let exclusive = Vec::from_iter(nodes.into_iter().map(|node| Span::Key(key::node(node))));
+        (!exclusive.is_empty()).then(|| LockSet {
+            exclusive,
+            ..LockSet::default()
+        })
+    }
+
+    /// The statement still locks its other writes after it has run.
+    pub(super) async fn lock_early(&mut self, wanted: LockSet) -> Result<(), Failure> {
+        let began = Instant::now();
+        self.acquire(wanted).await?;
+        self.locking.has_queued = false;
+        let running = self.running();
+        running.time_left = running
+            .time_left
+            .checked_sub(began.elapsed())
+            .ok_or_else(lock_timeout)?;
+        Ok(())
+    }
+
     /// Returns the locks to take after the current statement or batch has run.
     pub(super) fn wanted_locks(&mut self) -> Result<Option<LockSet>, Failure> {
         if !self.running().inputs.statement.plan.writes || !self.can_lock() {
@@ -119,6 +149,13 @@ impl Attempt {
         };
         let has_explicit = !wanted.explicit.is_empty();
         let is_changed = self.lock(wanted, ended.inputs.statement.fingerprint).await?;
+        if ended.is_first_writer {
+            let (statement, nodes) = (
+                ended.inputs.statement.fingerprint,
+                self.changes.changed_stored_ids(false),
+            );
+            self.gateway.contention.note_run(statement, &nodes, is_changed);
+        }
         // The next statements must see all that the previous holder of an explicit lock has written.
         if has_explicit && self.is_explicit && self.locking.locks.is_some() {
             return Ok(!self.move_snapshot().await);

@@ -143,6 +143,8 @@ struct Running {
     optimism: Optimism,
     /// The client has discarded the rest of the result.
     is_discarded: bool,
+    /// No earlier statement of the transaction has changed anything.
+    is_first_writer: bool,
     /// The statement has ended, and has first given the rows that it had held back.
     done: Option<Progress>,
 }
@@ -245,6 +247,7 @@ impl Attempt {
             fetched: None,
             optimism: Optimism::default(),
             is_discarded: false,
+            is_first_writer: self.changes.is_empty(),
             done: None,
         });
         Ok(())
@@ -253,7 +256,10 @@ impl Attempt {
     /// Runs the statement up to its next rows or its end. A failure, or a caller that goes away, ends the attempt.
     ///
     /// `is_seen` tells whether the client has had rows of the statement.
-    pub async fn advance(self: Box<Self>, is_seen: bool) -> Result<(Box<Self>, Progress), Failure> {
+    pub async fn advance(mut self: Box<Self>, is_seen: bool) -> Result<(Box<Self>, Progress), Failure> {
+        if let Some(wanted) = self.early_locks() {
+            Box::pin(self.lock_early(wanted)).await?;
+        }
         let (mut this, progress) = match self.options.reading.as_of {
             None => self.advance_statement().await?,
             Some(at) => Box::pin(self.advance_in_the_past(at)).await?,
@@ -301,6 +307,12 @@ impl Attempt {
     async fn advance_statement(mut self: Box<Self>) -> Result<(Box<Self>, Progress), Failure> {
         let began = Instant::now();
         let of_statement = self.running().time_left;
+        let advice = match self.running().inputs.statement.plan.writes {
+            true => {
+                "create indexes for the properties that it matches or merges on, or write in batches with CALL { } IN TRANSACTIONS"
+            }
+            false => "make it more selective, or add a LIMIT",
+        };
         let left = self
             .deadline
             .map_or(of_statement, |deadline| of_statement.min(deadline - began));
@@ -311,7 +323,7 @@ impl Attempt {
         let (mut this, progress) = advanced.ok_or_else(|| match left == of_statement {
             true => Failure::new(
                 code::TIMED_OUT,
-                "the statement took longer than request_timeout_ms: make it more selective, or add a LIMIT",
+                format!("the statement took longer than request_timeout_ms: {advice}"),
             ),
             false => over_time(),
         })??;

@@ -16,7 +16,7 @@ fn changes(partition: &Partition, after: u64) -> Vec<String> {
     let (mut next, mut all) = (Some(ChangePlace::after(ts(after))), Vec::new());
     let text = |bytes: Option<&[u8]>| String::from_utf8_lossy(bytes.unwrap_or(b"-")).into_owned();
     while let Some(from) = next {
-        let page = changes_at(&partition.store, &from, ts(99), 1).unwrap();
+        let page = changes_at(&partition.store, &from, ts(99), 1, |_, _, value| Ok(value)).unwrap();
         for change in page.changes {
             let [key, before, after] = [
                 Some(change.place.key()),
@@ -106,5 +106,14 @@ fn a_row_without_its_version_is_damage() {
     partition.wrote(1, 10, [put("aaN1")]);
     partition.wrote(2, 20, [put("aaN1")]);
     partition.store.0.remove(&crate::kv::keys::version(b"aaN1", ts(20)));
-    assert!(changes_at(&partition.store, &ChangePlace::after(ts(10)), ts(99), 1).is_err());
+    assert!(
+        changes_at(
+            &partition.store,
+            &ChangePlace::after(ts(10)),
+            ts(99),
+            1,
+            |_, _, value| Ok(value)
+        )
+        .is_err()
+    );
 }

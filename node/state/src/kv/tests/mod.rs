@@ -4,6 +4,7 @@ mod changes;
 mod collection;
 mod conditions;
 mod digests;
+mod known_ranges;
 mod laws;
 mod model;
 mod one_phase;

@@ -26,7 +26,7 @@ fn pages(partition: &Partition, at: u64, max_bytes: usize) -> Vec<Vec<u8>> {
             ts(at),
             max_bytes,
             &Known::new(),
-            |_| Ok(true),
+            take_all,
         )
         .unwrap();
         assert_eq!(page.blocked, []);
@@ -103,7 +103,7 @@ fn an_intent_blocks_its_page_until_its_outcome_is_known() {
         conditions: Vec::new(),
         min_commit_hint: ts(0),
     });
-    let read = |known: &Known| live_at(&partition.store, ALL, ts(10), 1_000, known, |_| Ok(true)).unwrap();
+    let read = |known: &Known| live_at(&partition.store, ALL, ts(10), 1_000, known, take_all).unwrap();
     assert_eq!(read(&Known::new()).blocked.len(), 1);
     assert_eq!(read(&Known::from([(txn(1), Settled::RolledBack)])), LivePage::default());
     let page = read(&Known::from([(txn(1), Settled::Committed(ts(8)))]));

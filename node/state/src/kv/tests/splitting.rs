@@ -67,7 +67,13 @@ impl Family {
 }
 
 fn all_changes(partition: &Partition) -> Vec<Change> {
-    let page = changes_at(&partition.store, &ChangePlace::after(ts(0)), ts(u64::MAX), usize::MAX);
+    let page = changes_at(
+        &partition.store,
+        &ChangePlace::after(ts(0)),
+        ts(u64::MAX),
+        usize::MAX,
+        |_, _, value| Ok(value),
+    );
     page.unwrap().changes
 }
 

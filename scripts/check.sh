@@ -20,7 +20,7 @@ check_scripts() {
   run_tool ruff 0.16 check --no-cache --select E9,F .
   # Add new Python programs to this list, but not their tests.
   run_tool mypy 1 --strict --cache-dir=/dev/null bench/workload scripts/book.py
-  run_tool mypy 1 --strict --cache-dir=/dev/null --ignore-missing-imports bench/src/algorithms node/tests/drivers/writers
+  run_tool mypy 1 --strict --cache-dir=/dev/null --ignore-missing-imports bench/src/algorithms bench/src/applications node/tests/drivers/writers
   MYPYPATH=node/tests/histories run_tool mypy 1 --strict --cache-dir=/dev/null --ignore-missing-imports node/tests/endurance/endurance.py
 }
 

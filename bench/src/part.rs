@@ -6,8 +6,8 @@ use clap::ValueEnum;
 use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
-    algorithms, backups, bulk, changes, creates, failover, idle, neighbours, neo4j, recovery, regions, search, splits,
-    stream, workload, writers,
+    algorithms, applications, backups, bulk, changes, creates, failover, idle, neighbours, neo4j, recovery, regions,
+    search, splits, stream, workload, writers,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -16,6 +16,10 @@ pub enum Part {
     Workload,
     /// Many clients that write to new clusters of three and five members, compared with a warm Neo4j
     Writes,
+    /// Six small applications at two sizes, compared with a warm Neo4j
+    Applications,
+    /// The first statements after a restart of three members, compared with a warm Neo4j
+    Restart,
     /// Cypher reads and the estimated capacity of a cluster that grows from three members to five and to nine
     Members,
     /// The estimated capacity of five members with five copies, and of three members with two read replicas
@@ -77,15 +81,20 @@ impl Part {
         Part::Stream,
     ];
 
-    /// The soak runs these parts for their requirements. Their figures are not committed.
-    pub const CHECKS: [Part; 2] = [Part::Bulk, Part::Neighbours];
+    /// The figures of these parts are not committed.
+    pub const CHECKS: [Part; 4] = [Part::Bulk, Part::Neighbours, Part::Applications, Part::Restart];
 
     /// Returns the version of Neo4j with which the part compares KotobaDB, if it uses Neo4j.
     pub fn neo4j_version(self) -> Option<&'static str> {
         match self {
-            Part::Workload | Part::Writes | Part::FirstLoad | Part::BeyondMemory | Part::Search | Part::Writers => {
-                Some(neo4j::VERSION)
-            }
+            Part::Workload
+            | Part::Writes
+            | Part::Applications
+            | Part::Restart
+            | Part::FirstLoad
+            | Part::BeyondMemory
+            | Part::Search
+            | Part::Writers => Some(neo4j::VERSION),
             Part::Algorithms => Some(algorithms::NEO4J_VERSION),
             Part::Members
             | Part::Copies
@@ -118,6 +127,8 @@ impl Part {
             Part::Stream => stream::measure(settings).await,
             Part::Workload => workload::measure(settings).await,
             Part::Writes => workload::writes::measure(settings).await,
+            Part::Applications => applications::measure(settings).await,
+            Part::Restart => workload::restart::measure(settings).await,
             Part::Members => workload::members::measure(settings).await,
             Part::Copies => workload::copies::measure(settings).await,
             Part::FirstLoad => workload::first_load::measure(settings).await,

@@ -47,6 +47,8 @@ pub struct Sizes {
     pub beyond_memory_percent: u64,
     pub search_rows: u64,
     pub algorithm_relationships: u64,
+    /// The larger size of the small applications. A tenth of it must be a multiple of 250.
+    pub application_size: u64,
 }
 
 #[derive(Args, Clone, Copy, Debug, Default)]
@@ -99,6 +101,7 @@ impl SizeArgs {
             beyond_memory_percent,
             search_rows,
             algorithm_relationships,
+            application_size,
         } = if self.quick { Sizes::QUICK } else { Sizes::WHOLE };
         Sizes {
             kills: self.kills.unwrap_or(kills),
@@ -111,6 +114,7 @@ impl SizeArgs {
             beyond_memory_percent: self.beyond_memory_percent.unwrap_or(beyond_memory_percent),
             search_rows: self.search_rows.unwrap_or(search_rows),
             algorithm_relationships: self.algorithm_relationships.unwrap_or(algorithm_relationships),
+            application_size,
         }
     }
 }
@@ -127,6 +131,7 @@ impl Sizes {
         beyond_memory_percent: 2_500,
         search_rows: 100_000,
         algorithm_relationships: 20_000_000,
+        application_size: 10_000,
     };
 
     const QUICK: Sizes = Sizes {
@@ -140,6 +145,7 @@ impl Sizes {
         beyond_memory_percent: 5,
         search_rows: 5_000,
         algorithm_relationships: 500_000,
+        application_size: 2_500,
     };
 }
 

@@ -109,6 +109,19 @@ impl Mix {
         Ok([sample.per_s, sample.p50_ms, sample.p99_ms, sample.cpu_us])
     }
 
+    /// Sends so many statements, on all connections at once.
+    pub async fn send(&self, statements: u64) -> Result<()> {
+        let end = self.sent.load(Ordering::Relaxed) + statements;
+        let client = async |number: usize| -> Result<()> {
+            while self.sent.load(Ordering::Relaxed) < end {
+                self.once(number, ()).await.map_err(anyhow::Error::msg)?;
+            }
+            Ok(())
+        };
+        futures::future::try_join_all((0..self.connections.len()).map(client)).await?;
+        Ok(())
+    }
+
     /// Returns the statements for each second of the busiest member's processor time, and the values of [`Mix::sample`].
     pub async fn capacity(self: &Arc<Self>, processes: &[Process], settings: &Settings) -> Result<(f64, [f64; 4])> {
         let times = || Result::<Vec<_>>::from_iter(processes.iter().map(Process::cpu));

@@ -6,6 +6,7 @@ pub mod first_load;
 mod loaders;
 pub mod members;
 mod mix;
+pub mod restart;
 pub mod stored;
 mod timings;
 pub mod writes;

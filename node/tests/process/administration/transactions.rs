@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use kotoba_graph::value::Value;
+use kotoba_harness::wait::until;
 
 use super::{Bolt, Site, kotoba, map};
 
@@ -37,13 +38,15 @@ async fn with_setting(name: &str, value: &str) -> Site {
 async fn a_slow_statement_is_logged_on_one_line_without_its_parameters() {
     let site = with_setting("KOTOBA_QUERY_SLOW_MS", "5").await;
     let parameters = BTreeMap::from([("secret".to_owned(), "hunter2".into())]);
-    let slow = "UNWIND range(1, 300000) AS i\nRETURN count($secret)";
+    let slow = "CALL apoc.util.sleep(20)\nRETURN count($secret)";
     Bolt::connect(site.bolt).table(slow, &parameters).unwrap();
+    let line = until("the line in the log", || async {
+        let log = site.member.log();
+        let line = log.lines().find(|line| line.contains("a statement was slow"));
+        line.map(str::to_owned).ok_or_else(|| log.clone())
+    })
+    .await;
     let log = site.member.log();
-    let line = log
-        .lines()
-        .find(|line| line.contains("a statement was slow"))
-        .expect(&log);
     assert!(
         line.contains("RETURN count($secret)") && !log.contains("hunter2"),
         "{log}"

@@ -176,5 +176,22 @@ impl From<limits::Error> for Error {
 
 /// A user's text as a message repeats it: in quotes, short, and without control characters.
 pub(crate) fn quoted(text: &str) -> String {
-    format!("{:?}", limits::shortened(text))
+    /// The longest names of procedures have about 60.
+    const MAX_CHARACTERS: usize = 80;
+    match text.char_indices().nth(MAX_CHARACTERS) {
+        Some((end, _)) => format!("{:?}...", &text[..end]),
+        None => format!("{text:?}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_quoted_text_is_whole_or_shows_that_it_was_cut() {
+        let name = "apoc.refactor.rename.typeProperty";
+        assert_eq!(quoted(name), format!("\"{name}\""));
+        assert_eq!(quoted(&"ä".repeat(81)), format!("\"{}\"...", "ä".repeat(80)));
+    }
 }

@@ -111,6 +111,35 @@ fn a_request_under_way_does_not_wait_for_a_disk_that_hangs() {
 }
 
 #[test]
+fn a_transaction_that_is_given_up_at_a_hanging_disk_releases_its_locks_at_once() {
+    simulate(async {
+        let cluster = found(3, 1).await;
+        let clients = Arc::<Clients>::default();
+        let list_ids = clients.create_graph(&cluster).await;
+        clients.keep_busy(PATIENCE);
+        let _running_clients = clients.start(&cluster, &list_ids);
+        // A leader would lose all locks when it hands its partition over.
+        let leads = |member: u64| {
+            let groups = cluster.running(member).groups.list();
+            let mut seen = groups.iter().map(|group| group.observe());
+            seen.any(|seen| seen.leader == Some(seen.replica))
+        };
+        let member = (1..=3).find(|member| !leads(*member)).unwrap();
+        let [mut holder, mut other] = [member, member % 3 + 1].map(|member| Bolt::connect(cluster.bolt(member)));
+        assert_eq!(holder.query("CREATE (:Locked)"), "");
+        holder.begin();
+        assert_eq!(holder.query("MATCH (n:Locked) SET n._lock = true REMOVE n._lock"), "");
+
+        cluster.machine(member).hang_disk();
+        let failure = holder.table("CALL apoc.util.sleep(25000)", &[].into()).unwrap_err();
+        assert_eq!(failure.code, CLOSED);
+        let closed = elapsed();
+        assert_eq!(other.query("MATCH (n:Locked) SET n.x = 1"), "");
+        assert!(elapsed() - closed < Duration::from_millis(500));
+    });
+}
+
+#[test]
 fn a_member_outlasts_the_routing_tables_of_drivers_that_came_by_an_inside_name() {
     simulate(async {
         let mut cluster = found(3, 1).await;

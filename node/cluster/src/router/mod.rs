@@ -25,6 +25,7 @@ use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::TxnId;
 use kotoba_state::meta::ReplicaRole;
 use kotoba_state::placement::Layout;
+use kotoba_transaction::lock::Keeps;
 use kotoba_transaction::{
     ActiveTransactions, CallError, CoordinatorStatus, Failure, IndexAnswer, IndexRequest, Partitions, Reply, Request,
     Response, message,
@@ -278,7 +279,9 @@ impl Partitions for Router {
     /// One message to each member, for all that it leads; whatever cannot go together is asked for by itself, at the same time.
     async fn call_all(&self, requests: Vec<(PartitionId, Request)>) -> Vec<Result<Reply, CallError>> {
         // A transaction that waits for a hanging disk must not keep its locks, for which those of other members wait.
-        if let Some((_, Request::RenewLocks(_))) = requests.first()
+        // It can still release them, which spares the others the rest of the lease.
+        if let Some((_, Request::RenewLocks(renewal))) = requests.first()
+            && renewal.keeps != Keeps::Nothing
             && self.is_stalled.load(Ordering::Relaxed)
         {
             let refusal = |_| Err(CallError::Unavailable("the disk of this member hangs".to_owned()));

@@ -29,6 +29,7 @@ const PROBE_AFTER: Duration = Duration::from_secs(1);
 const ISOLATED_AFTER: Duration = Duration::from_secs(4);
 /// A sync of the log that takes this long is slow.
 const SLOW_SYNC: Duration = Duration::from_secs(1);
+/// The disk has stalled if one sync takes this long, or several slow ones that follow each other without a break.
 const STALLED_AFTER: Duration = Duration::from_secs(3);
 /// A stall ends when no sync has been slow for this long. Otherwise a slow disk would get its leaders back after each sync.
 const STALL_ENDS_AFTER: Duration = Duration::from_secs(5);
@@ -49,7 +50,7 @@ pub async fn watch(process: Arc<Process>, running: Arc<MemberRuntime>) {
         awake_since: now,
         last_busy: now,
         serving_since: None,
-        last_slow_sync: None,
+        slow_syncs: None,
         last_lack_of_space: now,
         last_ready: now,
         stalled_since: None,
@@ -71,10 +72,32 @@ struct Watchdog<'a> {
     awake_since: Instant,
     last_busy: Instant,
     serving_since: Option<Instant>,
-    last_slow_sync: Option<Instant>,
+    slow_syncs: Option<SlowSyncs>,
     last_lack_of_space: Instant,
     last_ready: Instant,
     stalled_since: Option<Instant>,
+}
+
+/// The latest slow syncs of the log that have followed each other without a break.
+#[derive(Clone, Copy)]
+struct SlowSyncs {
+    began: Instant,
+    last_seen: Instant,
+}
+
+impl SlowSyncs {
+    /// Adds a slow sync that is still under way. The end of the previous one is known only to within a look.
+    fn with(earlier: Option<Self>, began: Instant, now: Instant) -> Self {
+        let continued = earlier.filter(|earlier| began <= earlier.last_seen + BUSY_AFTER);
+        SlowSyncs {
+            began: continued.map_or(began, |earlier| earlier.began),
+            last_seen: now,
+        }
+    }
+
+    fn are_a_stall(self) -> bool {
+        self.last_seen - self.began >= STALLED_AFTER
+    }
 }
 
 impl Watchdog<'_> {
@@ -106,12 +129,14 @@ impl Watchdog<'_> {
         }
         let counts_since = self.awake_since.max(self.last_lack_of_space);
         let hangs_for = self.running.groups.log_busy_for().min(counts_since.elapsed());
+        let now = Instant::now();
         if hangs_for >= SLOW_SYNC {
-            self.last_slow_sync = Some(Instant::now());
+            self.slow_syncs = Some(SlowSyncs::with(self.slow_syncs, now - hangs_for, now));
         }
-        let was_slow_lately = self.last_slow_sync.is_some_and(|at| at.elapsed() < STALL_ENDS_AFTER);
+        let recent = self.slow_syncs.filter(|syncs| now - syncs.last_seen < STALL_ENDS_AFTER);
+        let was_slow_lately = recent.is_some();
         self.running.has_slow_disk.store(was_slow_lately, Ordering::Relaxed);
-        let begins_now = (hangs_for >= STALLED_AFTER).then(Instant::now);
+        let begins_now = recent.is_some_and(SlowSyncs::are_a_stall).then_some(now);
         self.stalled_since = self.stalled_since.filter(|_| was_slow_lately).or(begins_now);
         if self
             .process
@@ -232,5 +257,21 @@ async fn hand_over(group: &Group, running: &MemberRuntime) {
         info!(group = %seen.group, %successor, "a group is handed over, because the disk here hangs");
         // The replica continues to report itself as the leader until it counts as blocked.
         sleep(TRANSFER_WITHIN).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn slow_syncs_add_up_to_a_stall_only_if_no_break_lies_between_them() {
+        let start = Instant::now();
+        let at = |ms| start + Duration::from_millis(ms);
+        let first = SlowSyncs::with(None, at(0), at(2_250));
+        assert!(!first.are_a_stall());
+        assert!(SlowSyncs::with(Some(first), at(0), at(3_000)).are_a_stall());
+        assert!(SlowSyncs::with(Some(first), at(2_400), at(3_500)).are_a_stall());
+        assert!(!SlowSyncs::with(Some(first), at(3_000), at(4_000)).are_a_stall());
     }
 }

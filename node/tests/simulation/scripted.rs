@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use kotoba_harness::bolt::{Bolt, CLOSED, map};
+use kotoba_harness::bolt::{Bolt, CLOSED, PULL, RUN, map};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::command::outcome_of;
 use kotoba_harness::simulation::simulate;
@@ -131,7 +131,9 @@ fn a_transaction_that_is_given_up_at_a_hanging_disk_releases_its_locks_at_once()
         assert_eq!(holder.query("MATCH (n:Locked) SET n._lock = true REMOVE n._lock"), "");
 
         cluster.machine(member).hang_disk();
-        let failure = holder.table("CALL apoc.util.sleep(25000)", &[].into()).unwrap_err();
+        let running = holder.try_ask(RUN, &["CALL apoc.util.sleep(25000)".into(), map([]), map([])]);
+        let pulled = running.and_then(|_| holder.try_ask(PULL, &[map([("n", (-1).into())])]));
+        let failure = pulled.unwrap_err();
         assert_eq!(failure.code, CLOSED);
         let closed = elapsed();
         assert_eq!(other.query("MATCH (n:Locked) SET n.x = 1"), "");

@@ -14,11 +14,18 @@ use super::Router;
 const ANSWERS_WITHIN: Duration = Duration::from_millis(500);
 
 impl Router {
+    /// Returns whether this member still works on one of its transactions.
+    ///
+    /// With a disk that hangs, it may never end them. Others may then roll them back, as they would if this member were silent.
+    pub fn carries_on(&self, txn: TxnId) -> bool {
+        self.under_way.has(txn) && !self.is_stalled.load(Ordering::Relaxed)
+    }
+
     pub(super) async fn coordinator_status(&self, txn: TxnId) -> CoordinatorStatus {
         let down_for = self.groups.link_down_for(txn.member).unwrap_or_default();
         let begun = Instant::now();
         let is_under_way = match txn.member == self.peers.me() {
-            true => Some(self.under_way.has(txn)),
+            true => Some(self.carries_on(txn)),
             // It may have left many, and each would be asked about in vain.
             false if down_for >= ANSWERS_WITHIN => None,
             false => timeout(ANSWERS_WITHIN, self.ask_member_of(txn)).await.ok().flatten(),

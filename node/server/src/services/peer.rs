@@ -210,7 +210,7 @@ impl PeerService for PeerEndpoint {
             incarnation: request.incarnation,
             counter: request.counter,
         };
-        let under_way = running.router.under_way.has(txn);
+        let under_way = running.router.carries_on(txn);
         Ok(Response::new(GetTransactionResponse { under_way }))
     }
 

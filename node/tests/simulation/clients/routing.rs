@@ -93,8 +93,15 @@ impl RoutingPool {
 
 impl Pool for RoutingPool {
     fn acquire(&mut self) -> Result<&mut Bolt, Failure> {
+        let is_new = self.expires.is_zero();
         if self.writers.is_empty() || self.routers.is_empty() || self.expires <= elapsed() {
             self.refresh_table()?;
+        }
+        // The promise is made to a driver that has been in use. No server can shorten a first dial of a paused member.
+        if is_new {
+            for server in [self.routers.clone(), self.writers.clone()].concat() {
+                self.connect(server)?;
+            }
         }
         while let Some(&writer) = self.writers.choose(&mut rand::rng()) {
             if self.connect(writer).is_ok() {

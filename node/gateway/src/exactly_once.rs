@@ -3,6 +3,9 @@
 //!
 //! A repeated request that is refused writes a receipt of the refusal before it is told: an attempt that is still under
 //! way somewhere cannot be applied after its client has heard that it was refused.
+//!
+//! A first attempt can also be the last to arrive. If its member was paused for longer than receipts are kept, another member has
+//! applied the request meanwhile, and nothing shows that any more.
 
 use std::sync::Arc;
 
@@ -10,6 +13,7 @@ use kotoba_graph::operation::{Error as GraphError, Operation};
 use kotoba_graph::read::Read;
 use kotoba_graph::receipt::{Outcome as ReceiptOutcome, Receipt};
 use kotoba_proto::error::error_chain;
+use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Condition, ConditionKind, Key, Op};
 use kotoba_state::meta::ReplayState;
 use kotoba_transaction::{CommitError, MAX_TRANSACTION_BYTES, ReadError, ReadFrom, Writes};
@@ -88,13 +92,32 @@ impl Gateway {
         if self.coordinator.known_issued() < sent_after && self.coordinator.take_snapshot().await? < sent_after {
             return Err(OperationError::NeverIssued(sent_after));
         }
+        if self.keeps_receipts_since(place, sent_after).await? {
+            Ok(())
+        } else {
+            Err(OperationError::Expired(sent_after))
+        }
+    }
+
+    /// Refuses an attempt that may have waited for this member since before the oldest receipts. A client that is still there
+    /// sends it again.
+    pub(super) async fn refuse_if_outwaited(&self, place: &Place, before_gap: Timestamp) -> Result<(), OperationError> {
+        if self.keeps_receipts_since(place, before_gap).await? {
+            return Ok(());
+        }
+        let cause =
+            "this member was out of contact for a long time, and the request may have been applied by another one";
+        Err(OperationError::Transient(format!("{cause}: send it again")))
+    }
+
+    async fn keeps_receipts_since(&self, place: &Place, since: Timestamp) -> Result<bool, OperationError> {
         let get = Read::Get { key: place.key.clone() };
         let read = self
             .coordinator
-            .read_at(sent_after, ReadFrom::Leaders, vec![get], MAX_TRANSACTION_BYTES);
+            .read_at(since, ReadFrom::Leaders, vec![get], MAX_TRANSACTION_BYTES);
         match read.await {
-            Ok(_) => Ok(()),
-            Err(ReadError::TooOld) => Err(OperationError::Expired(sent_after)),
+            Ok(_) => Ok(true),
+            Err(ReadError::TooOld) => Ok(false),
             Err(error) => Err(error.into()),
         }
     }

@@ -154,11 +154,17 @@ impl Gateway {
             number,
             operations: request.operations.clone(),
         };
+        let before_gap = self.coordinator.timestamp_before_gap();
+        if (number.repeated || before_gap.is_some())
+            && let Some(outcome) = self.earlier_outcome(&place).await?
+        {
+            return outcome;
+        }
         if number.repeated {
-            if let Some(outcome) = self.earlier_outcome(&place).await? {
-                return outcome;
-            }
             self.no_receipt_was_dropped(&place).await?;
+        }
+        if let Some(before_gap) = before_gap {
+            self.refuse_if_outwaited(&place, before_gap).await?;
         }
         let together = RequestId::is_home_free(&request.operations) && request.fits_together();
         let ids = self.ids_for(request, together.then_some(home)).await?;

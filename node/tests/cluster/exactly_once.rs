@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::Mutex;
+use std::time::Duration;
 
 use futures::future::try_join_all;
 use kotoba_harness::cluster::Cluster;
@@ -10,9 +11,10 @@ use kotoba_harness::graph::{
 };
 use kotoba_harness::settings::Pace;
 use kotoba_harness::simulation::simulate;
-use kotoba_harness::wait::{ensure, until};
+use kotoba_harness::wait::{PATIENCE, becomes, ensure, until};
 use kotoba_proto::ClusterError;
 use kotoba_proto::cluster::slot_of_entity;
+use kotoba_proto::v1::cluster_service_client::ClusterServiceClient;
 use kotoba_proto::v1::{Direction, ExecuteOperationRequest, NodeRef, Operation};
 use kotoba_transaction::Partitions;
 
@@ -253,6 +255,41 @@ fn a_number_that_was_used_for_another_request_and_a_client_id_of_another_length_
             matches!(&error, ClusterError::Invalid(text) if text.contains("client_id")),
             "{error}"
         );
+    });
+}
+
+#[test]
+fn a_first_attempt_that_has_waited_at_a_paused_member_is_not_applied_after_its_receipt_is_gone() {
+    simulate(async {
+        let cluster = Cluster::with(Pace::default(), 3, 1).await;
+        cluster.lead_all_from(1).await;
+        let request = numbered(1, vec![create_node("Once", [])]);
+        // Unlike the client library, this connection waits for a member that does not answer its pings.
+        let address = cluster.host(3).addresses.client.to_string();
+        let mut patient = ClusterServiceClient::connect(format!("http://{address}"))
+            .await
+            .unwrap();
+        assert_eq!(cluster.client_of(3).count(find_nodes("Once", [])).await.unwrap(), 0);
+        cluster.machine(3).pause();
+        let repeat_and_forget = async {
+            send(&cluster, 1, &repeated(&request)).await.unwrap();
+            let paused_long = || cluster.running(3).timestamps.age_of_latest() > Duration::from_secs(5);
+            assert!(becomes(paused_long, PATIENCE).await);
+            cluster.forget_the_past().await;
+            cluster.machine(3).resume();
+        };
+        let (first_attempt, ()) = tokio::join!(patient.execute_operation(request.clone()), repeat_and_forget);
+        let refusal = ClusterError::from_status(&first_attempt.unwrap_err(), &address);
+        assert!(
+            matches!(&refusal, ClusterError::Transient(text) if text.contains("out of contact")),
+            "{refusal}"
+        );
+        cluster
+            .client_of(3)
+            .execute_operation(create_node("Later", []))
+            .await
+            .unwrap();
+        assert_eq!(cluster.client().count(find_nodes("Once", [])).await.unwrap(), 1);
     });
 }
 

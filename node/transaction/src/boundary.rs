@@ -78,6 +78,10 @@ pub trait Timestamps: Send + Sync + 'static {
     }
     /// The largest timestamp known here to be issued, if it was issued a moment ago.
     fn recent(&self) -> Option<Timestamp>;
+    /// Returns the last timestamp that this member had before it was paused or cut off, if that is the case or has just ended.
+    fn before_gap(&self) -> Option<Timestamp> {
+        None
+    }
     /// Whether a reader's costs nothing now, as it is given here.
     fn are_free(&self) -> bool {
         false

@@ -6,8 +6,8 @@
 pub mod oracle;
 pub mod votes;
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -32,6 +32,10 @@ const MAX_WAITING: usize = 16_384;
 const GIVE_UP_AFTER: Duration = Duration::from_secs(8);
 /// A timestamp this old still starts a transaction that only writes; far below what the floors keep.
 const RECENT: Duration = Duration::from_secs(10);
+/// An idle member asks for a timestamp every second. If it has had none for this long, it may have been paused or cut off.
+const GAP: Duration = Duration::from_secs(2);
+/// The requests that have waited for a member during a gap arrive within this time after it.
+const ARRIVALS_AFTER_GAP: Duration = Duration::from_secs(3);
 
 /// No timestamp could be had; nothing was issued to the caller.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -60,6 +64,8 @@ struct Latest {
     /// Milliseconds from `started` to when it was had.
     at_ms: AtomicU64,
     started: Instant,
+    /// The newest timestamp before the last gap, and the end of that gap.
+    gap: Mutex<Option<(Timestamp, Instant)>>,
 }
 
 impl TimestampSource {
@@ -69,6 +75,7 @@ impl TimestampSource {
             timestamp: AtomicU64::new(0),
             at_ms: AtomicU64::new(0),
             started: Instant::now(),
+            gap: Mutex::default(),
         });
         let votes = Votes::new(meta.clone(), router.peers.clone());
         let start = |to_read| {
@@ -126,6 +133,10 @@ async fn take_from(requests: &mpsc::Sender<Answer>) -> Result<Timestamp, CallErr
 
 impl Latest {
     fn note(&self, last: Timestamp) {
+        if self.age() >= GAP {
+            let before = self.before_gap();
+            *self.gap() = before.map(|before| (before, Instant::now()));
+        }
         let now = u64::try_from(self.started.elapsed().as_millis()).unwrap_or(u64::MAX);
         self.at_ms.store(now, Ordering::Release);
         self.timestamp.fetch_max(last.0, Ordering::AcqRel);
@@ -134,6 +145,18 @@ impl Latest {
     fn age(&self) -> Duration {
         let had = Duration::from_millis(self.at_ms.load(Ordering::Acquire));
         self.started.elapsed().saturating_sub(had)
+    }
+
+    /// Gaps that follow each other closely count as one.
+    fn before_gap(&self) -> Option<Timestamp> {
+        let ended = self.gap().filter(|(_, end)| end.elapsed() < ARRIVALS_AFTER_GAP);
+        let lasting = Timestamp(self.timestamp.load(Ordering::Acquire));
+        let lasting = (lasting.0 > 0 && self.age() >= GAP).then_some(lasting);
+        ended.map(|(before, _)| before).or(lasting)
+    }
+
+    fn gap(&self) -> MutexGuard<'_, Option<(Timestamp, Instant)>> {
+        self.gap.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The newest timestamp, if it was had within [`RECENT`].
@@ -161,6 +184,10 @@ impl Timestamps for TimestampSource {
 
     fn recent(&self) -> Option<Timestamp> {
         self.latest.recent()
+    }
+
+    fn before_gap(&self) -> Option<Timestamp> {
+        self.latest.before_gap()
     }
 
     fn are_free(&self) -> bool {

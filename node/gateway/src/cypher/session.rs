@@ -120,6 +120,13 @@ impl Session {
         self.is_committing.clone()
     }
 
+    /// Releases the locks of the transaction, even if its commit goes on. Its client is about to repeat it at another member.
+    pub fn abandon(&self) {
+        if let Ok(activity) = self.activity() {
+            activity.terminated.cancel();
+        }
+    }
+
     /// Rolls back whatever is open.
     pub fn reset(&mut self) {
         (self.transaction, self.attempt, self.statements) = (None, None, 0);

@@ -331,6 +331,11 @@ impl Coordinator {
         self.timestamps.recent().unwrap_or_default()
     }
 
+    /// Returns a timestamp from before any request that may have waited while this member was paused or cut off.
+    pub fn timestamp_before_gap(&self) -> Option<Timestamp> {
+        self.timestamps.before_gap()
+    }
+
     /// How its transactions ended.
     pub fn outcomes(&self) -> &Outcomes {
         &self.outcomes

@@ -250,6 +250,7 @@ impl Peer {
         };
         // The request may have committed. Only a connection that closes without an answer tells a driver so.
         let Some(outcome) = outcome else {
+            self.session.iter().for_each(Session::abandon);
             return self.reset(State::Closed);
         };
         match outcome.unwrap_or_else(|| {

@@ -14,6 +14,7 @@ part_model() {
   model check lastopt
   model mutate
   model split
+  model merge
   model remote-cache
   model walk lastopt 10
 }

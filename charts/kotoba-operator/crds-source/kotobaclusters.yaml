@@ -460,8 +460,8 @@ spec:
                 type: object
               autoScale:
                 description: |-
-                  If true, the number of copies follows the number of members, up to 3, and the partitions double as members are added
-                  and data grows; replicationFactor and partitions are then only the initial values. If false, the numbers change only
+                  If true, the number of copies follows the number of members, up to 3, and the number of partitions follows the members
+                  and the data; replicationFactor and partitions are then only the initial values. If false, the numbers change only
                   with those fields. By default, a number is automatic if its field is not set, except in a cluster that an earlier
                   release created.
                 nullable: true
@@ -1264,6 +1264,15 @@ spec:
                     minimum: 256.0
                     nullable: true
                     type: integer
+                  mergeAfterS:
+                    description: |-
+                      Time for which all members must be well before an automatic number of partitions falls, in seconds. 0 disables
+                      this. Default 600.
+                    format: int64
+                    maximum: 31536000.0
+                    minimum: 0.0
+                    nullable: true
+                    type: integer
                   neo4jVersion:
                     description: |-
                       Version of Neo4j that clients are told: 5.26.0 or 2026.08.0. Default 2026.08.0, or 5.26.0 if the cluster was founded
@@ -1845,9 +1854,10 @@ spec:
                 type: object
               partitions:
                 description: |-
-                  Number of partitions that the graph is divided into. It can later be multiplied by a power of two, but never
-                  lowered. By default, a cluster starts with 1 if every member holds a copy of everything and autoScale is not false.
-                  Otherwise it starts with 16, or with at least 64 if it has nine or more members.
+                  Number of partitions that the graph is divided into. It can later be doubled or halved any number of times, but
+                  cannot fall below a number that was named when the cluster was created. By default, a cluster starts with 1 if every
+                  member holds a copy of everything, or with 16 if autoScale is then false. Otherwise it starts with 8, or with at least
+                  64 if it has nine or more members.
                 format: int32
                 maximum: 1024.0
                 minimum: 1.0

@@ -13,6 +13,8 @@ use crate::settings::Installation;
 use crate::trial::Trial;
 
 pub const MEMBERS: usize = 3;
+/// The default of ten minutes would only make the run longer.
+const MERGE_AFTER_S: u32 = 20;
 /// Volumes, three starts, the founding and its elections.
 const READY_LIMIT: Duration = Duration::from_secs(300);
 
@@ -24,6 +26,7 @@ fn manifest(installation: Installation) -> Value {
         "metadata": {"name": installation.cluster, "namespace": installation.namespace},
         "spec": {
             "replicas": MEMBERS,
+            "config": {"mergeAfterS": MERGE_AFTER_S},
             "storage": {"size": "1Gi"},
             "topology": {"whenUnsatisfiable": "DoNotSchedule"},
         },

@@ -208,7 +208,7 @@ pub const ALL: &[Step] = &[
     ),
     step!(
         "scale-in",
-        "five to three under a writer; the disks stay",
+        "five to three under a writer, and back to one partition; the disks stay",
         20,
         scale::scale_in
     ),
@@ -389,7 +389,7 @@ pub const ALL: &[Step] = &[
     ),
     life_step!(
         "auto-scale",
-        "one member with two partitions becomes five members with three copies and 16 partitions, and then has 32",
+        "one member with two partitions becomes five members with three copies and 8 partitions, then 32, then 4",
         life::copies::automatic_growth
     ),
     life_step!(

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use kotoba_proto::v1::GetStatusResponse;
 use serde_json::json;
 
@@ -24,7 +24,7 @@ pub const SCALED: usize = 5;
 const TOO_FEW: usize = 2;
 /// Pods, disks, and the first member taken in.
 const BEGIN_LIMIT: Duration = Duration::from_secs(300);
-/// Four doublings of a hundred thousand records, and then sixteen moves, two at a time, on a small machine under load.
+/// A split of a hundred thousand records, and then a dozen moves, two at a time, on a small machine under load.
 const BALANCED_LIMIT: Duration = Duration::from_secs(900);
 const REFUSED_LIMIT: Duration = Duration::from_secs(120);
 const WRITES_AFTER: usize = 40;
@@ -48,7 +48,7 @@ pub async fn out(trial: &mut Trial) -> Result<()> {
         "members were {before:?} and are {after:?}"
     );
     ensure!(
-        status.partitions.len() >= 2 * SCALED,
+        status.partitions.len() > SCALED,
         "{SCALED} members share only {} partitions",
         status.partitions.len()
     );
@@ -151,7 +151,7 @@ pub async fn in_refused(trial: &mut Trial) -> Result<()> {
     trial.verify().await
 }
 
-/// Five to three: the two highest members are drained, one after the other, and the disks stay.
+/// Five to three: the two highest members are drained, one after the other, and the disks stay. The partitions are then merged.
 pub async fn scale_in(trial: &mut Trial) -> Result<()> {
     let before = identities(&trial.wait_until_whole(SCALED, BEGIN_LIMIT).await?);
     let claims = volume_claims(&trial.kube, trial.installation.namespace).await?;
@@ -170,8 +170,10 @@ pub async fn scale_in(trial: &mut Trial) -> Result<()> {
         })
     })
     .await?;
+    wait_for_one_partition(trial).await?;
     let status = trial.wait_until_whole(MEMBERS, BEGIN_LIMIT).await?;
     say(summary(&status));
+    ensure!(status.partitions.len() == 1, "the partitions were not merged into one");
     let after = identities(&status);
     let kept = after.iter().all(|(pod, identity)| before.get(pod) == Some(identity));
     ensure!(
@@ -183,6 +185,25 @@ pub async fn scale_in(trial: &mut Trial) -> Result<()> {
     writer.wait_for_more(WRITES_AFTER).await?;
     trial.finish(writer, "five to three").await?;
     trial.verify().await
+}
+
+/// Follows the condition Balanced, which must announce the merge and stop mentioning it when it is over.
+async fn wait_for_one_partition(trial: &mut Trial) -> Result<()> {
+    let resource = trial.resource();
+    for is_announced in [true, false] {
+        until("merge in the condition Balanced", BALANCED_LIMIT, || async {
+            let state = resource.state().await?;
+            let balanced = state.condition("Balanced").context("there is no condition Balanced")?;
+            let has_one = state.status()["partitions"]["total"] == 1;
+            if balanced.message.contains("merged into 1") != is_announced || has_one == is_announced {
+                return Ok(Seen::Waiting(balanced.to_string()));
+            }
+            say(balanced.to_string());
+            Ok(Seen::Done(()))
+        })
+        .await?;
+    }
+    Ok(())
 }
 
 /// Pods by uid, and members by disk: what a refused step may not change.

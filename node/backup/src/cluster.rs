@@ -1,15 +1,17 @@
 //! The backup of a running cluster: a snapshot is held while its pages are read.
 
+use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::time::Duration;
 
 use bytes::Bytes;
 use jiff::Timestamp;
 use kotoba_proto::cluster::BackupCalls;
-use kotoba_proto::v1::{BackupSnapshot, ReadBackupRequest};
+use kotoba_proto::v1::{BackupSnapshot, GetStatusResponse, ReadBackupRequest};
 use kotoba_proto::{ClusterError, KotobaCluster};
+use kotoba_state::ids::PartitionId;
 use kotoba_state::kv::{Key, slot_of};
-use kotoba_state::placement::MAX_PARTITIONS;
+use kotoba_state::placement::{Layout, MAX_PARTITIONS};
 use tokio::time::{sleep, timeout};
 
 use crate::create::{Source, Writer};
@@ -25,8 +27,8 @@ const RELEASED_WITHIN: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Debug)]
 pub struct CreateOptions {
-    /// Partitions that are read at once.
-    pub parallel: usize,
+    /// The number of ranges that are read at once. By default it follows the number of leading members.
+    pub parallel: Option<usize>,
     /// None: as fast as the cluster's clients bear.
     pub bytes_per_s: Option<u64>,
     pub tag: String,
@@ -41,6 +43,24 @@ struct Held<'a> {
     calls: &'a BackupCalls,
     snapshot: BackupSnapshot,
     throttle: Throttle,
+    leaders: &'a Leaders,
+}
+
+/// The member that led each partition when the backup began, by the first slot of the partition.
+type Leaders = BTreeMap<u16, u64>;
+
+/// Returns none for a cluster that does not tell its founding partitions. It then counts as one member.
+fn leaders_of(status: &GetStatusResponse) -> Leaders {
+    let founding_count = status.growth.as_ref().map_or(0, |growth| growth.least_partition_count);
+    if !(1..=MAX_PARTITIONS).contains(&founding_count) {
+        return Leaders::new();
+    }
+    let layout = Layout::founded(founding_count);
+    let first_slot = |id: u32| layout.slots_of(PartitionId(id)).0;
+    let partitions = status.partitions.iter();
+    partitions
+        .map(|one| (first_slot(one.id), one.leader_member_id))
+        .collect()
 }
 
 /// Goes on with the newest backup of this cluster and tag where that is unfinished; else begins one.
@@ -52,6 +72,7 @@ pub async fn back_up_cluster(
 ) -> Result<Listed, Error> {
     let calls = BackupCalls(cluster.clone());
     let status = cluster.get_status().await?;
+    let leaders = leaders_of(&status);
     let users = match options.with_users {
         true => Some(users::of_cluster(cluster).await?),
         false => None,
@@ -67,7 +88,7 @@ pub async fn back_up_cluster(
         ));
         let snapshot = head.to_snapshot();
         let writer = Writer::resume(store, head, progress).await?;
-        match write(&calls, snapshot, writer, users.clone(), options).await {
+        match write(&calls, snapshot, &leaders, writer, users.clone(), options).await {
             Err(Error::SnapshotGone) => progress.remark("the cluster no longer has its snapshot: a new backup begins"),
             done => return done,
         }
@@ -79,7 +100,7 @@ pub async fn back_up_cluster(
         Writer::begin(store, head, progress).await
     };
     match begun.await {
-        Ok(writer) => write(&calls, snapshot, writer, users, options).await,
+        Ok(writer) => write(&calls, snapshot, &leaders, writer, users, options).await,
         Err(error) => {
             release(&calls, &snapshot).await;
             Err(error)
@@ -146,6 +167,7 @@ async fn open(
 async fn write(
     calls: &BackupCalls,
     snapshot: BackupSnapshot,
+    leaders: &Leaders,
     writer: Writer<'_>,
     users: Option<(Vec<SavedUser>, Vec<u8>)>,
     options: &CreateOptions,
@@ -154,6 +176,7 @@ async fn write(
         calls,
         snapshot,
         throttle: Throttle::new(options.bytes_per_s),
+        leaders,
     };
     let written = tokio::select! {
         written = writer.write_objects(&held, options.parallel) => written,
@@ -194,6 +217,10 @@ impl Held<'_> {
 }
 
 impl Source for Held<'_> {
+    fn reader_of(&self, slot: u16) -> u64 {
+        self.leaders.range(..=slot).next_back().map_or(0, |(_, leader)| *leader)
+    }
+
     async fn page(&self, from: &[u8]) -> Result<(Bytes, Option<Key>), Error> {
         let read = async |max_bytes| {
             let request = ReadBackupRequest {
@@ -203,7 +230,7 @@ impl Source for Held<'_> {
             };
             self.calls.read(slot_of(from), request).await
         };
-        match self.throttle.page(read).await {
+        match self.throttle.page(self.reader_of(slot_of(from)), read).await {
             Ok(page) => Ok((page.pairs, Some(page.next.to_vec()).filter(|next| !next.is_empty()))),
             Err(ClusterError::NotFound(_)) => Err(Error::SnapshotGone),
             Err(error) => Err(error.into()),

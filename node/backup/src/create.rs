@@ -22,12 +22,21 @@ use crate::{Error, Listed, Progress, State, Store, blocking};
 pub const OBJECT_SUFFIX: &str = ".kb";
 /// An object is filled in memory and written with one request.
 pub const OBJECT_BYTES: usize = 16 << 20;
+/// By default, at least so many ranges are read at once, and the same number from each member.
+const MIN_DEFAULT_PARALLEL: usize = 4;
+/// Each range needs the memory of an object.
+const MAX_DEFAULT_PARALLEL: usize = 8;
 const FOOTERS_AT_ONCE: usize = 8;
 
 /// Where the pairs of a snapshot come from.
 pub trait Source {
     /// The pairs from a key on, and where its partition goes on.
     async fn page(&self, from: &[u8]) -> Result<(Bytes, Option<Key>), Error>;
+
+    /// Returns the id of the member that reads a slot. Ranges of different members are read at the same time.
+    fn reader_of(&self, _slot: u16) -> u64 {
+        0
+    }
 }
 
 pub struct Writer<'a> {
@@ -81,10 +90,22 @@ impl<'a> Writer<'a> {
     }
 
     /// Gives the manifest, which is not written yet.
-    pub async fn write_objects(&self, source: &impl Source, parallel: usize) -> Result<Manifest, Error> {
-        let partitions =
-            stream::iter(0..self.head.partition_count).map(|id| self.write_partition(source, PartitionId(id)));
-        let written: Vec<Vec<_>> = partitions.buffer_unordered(parallel).try_collect().await?;
+    pub async fn write_objects(&self, source: &impl Source, parallel: Option<usize>) -> Result<Manifest, Error> {
+        let mut ranges = BTreeMap::<u64, Vec<PartitionId>>::new();
+        for range in (0..self.head.partition_count).map(PartitionId) {
+            let first = *slots_of(range, self.head.partition_count).start();
+            ranges.entry(source.reader_of(first)).or_default().push(range);
+        }
+        let default = MIN_DEFAULT_PARALLEL
+            .next_multiple_of(ranges.len())
+            .min(MAX_DEFAULT_PARALLEL);
+        let parallel = parallel.unwrap_or(default);
+        let of_one_member = (parallel / ranges.len()).max(1);
+        let members = stream::iter(ranges.into_values()).map(|own| {
+            let written = stream::iter(own).map(|range| self.write_partition(source, range));
+            written.buffer_unordered(of_one_member).try_collect::<Vec<_>>()
+        });
+        let written: Vec<Vec<_>> = members.buffer_unordered(parallel).try_concat().await?;
         let (mut totals, mut objects) = (Totals::default(), Vec::new());
         for (number, (entry, of_object)) in written.into_iter().flat_map(|objects| objects.into_iter().enumerate()) {
             totals.add(&of_object);

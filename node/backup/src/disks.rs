@@ -4,6 +4,7 @@
 //! where the replicas of both its ends have it; so the backup is a sound graph, whatever is missing.
 
 mod large_values;
+mod pieces;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -15,14 +16,13 @@ use kotoba_graph::record::Locator;
 use kotoba_graph::sound;
 use kotoba_proto::error::error_chain;
 use kotoba_state::ids::{GroupId, PartitionId, ReplicaId, Timestamp};
-use kotoba_state::kv::{
-    self, Key, Known, LivePair, ReadAt, Reception, Settled, Status, TxnHead, live_at, read_at, slot_key,
-};
+use kotoba_state::kv::{self, Key, Known, LivePair, ReadAt, Settled, Status, TxnHead, live_at, read_at, slot_key};
 use kotoba_state::meta::Catalogue;
 use kotoba_state::placement::Layout;
 use kotoba_state::store::{Read, StoreError};
 
 use self::large_values::with_large_values;
+use self::pieces::newest_pieces;
 use crate::create::{Source, Writer};
 use crate::databases::check_store;
 use crate::{CreateOptions, Error, Head, Listed, Progress, Store, blocking};
@@ -83,14 +83,18 @@ pub async fn back_up_disks(
         ));
     }
     let (mut views, mut missing, mut minority) = (BTreeMap::new(), Vec::new(), Vec::new());
-    let layout = newest_layout(&disks, catalogue.layout());
+    let pieces = newest_pieces(&disks, &catalogue);
+    let layout = Layout::of(
+        catalogue.layout().original().count(),
+        pieces.iter().map(|piece| piece.id),
+    );
     let partition_count = layout.count();
-    for partition in layout.all() {
-        match newest_copy_of(&disks, &layout, partition) {
-            None => missing.push(partition),
+    for piece in pieces {
+        match piece.copy {
+            None => missing.push(piece.id),
             Some(newest) => {
-                minority.extend((!has_all_writes(&disks, partition, newest)).then_some(partition));
-                views.insert(partition, newest.view.clone());
+                minority.extend((!piece.has_all_writes).then_some(piece.id));
+                views.insert(piece.id, newest.view.clone());
             }
         }
     }
@@ -163,58 +167,6 @@ pub async fn back_up_disks(
 fn refusal(text: &str, disks: &Disks) -> Error {
     let lines = std::iter::once(text).chain(disks.remarks.iter().map(String::as_str));
     Error::Refused(Vec::from_iter(lines).join("\n  "))
-}
-
-/// The catalogue on these disks may be older than a split. A child that is open proves that its parent has ended.
-fn newest_layout(disks: &Disks, mut layout: Layout) -> Layout {
-    let open = disks
-        .replicas
-        .iter()
-        .filter(|replica| is_open(replica))
-        .filter_map(|replica| match replica.group {
-            GroupId::Partition(child) => Some(child),
-            GroupId::Meta => None,
-        });
-    let mut open = Vec::from_iter(open);
-    open.sort_by_key(|child| layout.generation_count(*child));
-    for child in open {
-        let first = layout.slots_of(child).0;
-        let parent = layout.partition_of(first);
-        if layout.generation_count(child) == 2 * layout.generation_count(parent) {
-            let is_lower = layout.slots_of(parent).0 == first;
-            let sibling = PartitionId(if is_lower { child.0 + 1 } else { child.0 - 1 });
-            let others = layout.all().into_iter().filter(|other| *other != parent);
-            layout = Layout::of(layout.original().count(), others.chain([child, sibling]));
-        }
-    }
-    layout
-}
-
-fn is_open(child: &StoredReplica) -> bool {
-    matches!(Reception::load(&*child.view), Ok(Some(Reception::Opened)))
-}
-
-/// A child that is not open holds only some of its keys. The partition that it came from then stands in for it.
-fn newest_copy_of<'a>(disks: &'a Disks, layout: &Layout, partition: PartitionId) -> Option<&'a StoredReplica> {
-    let (first, last) = layout.slots_of(partition);
-    let copies = disks.replicas.iter().filter_map(|replica| {
-        let GroupId::Partition(stored) = replica.group else {
-            return None;
-        };
-        let (stored_first, stored_last) = layout.slots_of(stored);
-        let generation = layout.generation_count(stored);
-        let has_the_slots = stored_first <= first && last <= stored_last && replica.last_entry != (0, 0);
-        let is_copy = has_the_slots && (generation == layout.original().count() || is_open(replica));
-        is_copy.then_some((generation, replica))
-    });
-    let newest = copies.max_by_key(|(generation, replica)| (*generation, replica.last_entry));
-    newest.map(|(_, replica)| replica)
-}
-
-/// If the copy is a parent, a majority of the child must show that the child was never opened.
-fn has_all_writes(disks: &Disks, partition: PartitionId, copy: &StoredReplica) -> bool {
-    let own = newest_of(disks, GroupId::Partition(partition));
-    has_majority(disks, copy) && own.is_some_and(|own| has_majority(disks, own))
 }
 
 /// A learner that has received nothing is no copy.

@@ -51,7 +51,7 @@ pub async fn back_up_first_load<P: Iterator<Item = io::Result<Vec<u8>>> + Send +
     });
     let source = Ranges(Mutex::new(ranges.collect()));
     let writer = Writer::begin(store, head, progress).await?;
-    let manifest = writer.write_objects(&source, RANGES_AT_ONCE).await?;
+    let manifest = writer.write_objects(&source, Some(RANGES_AT_ONCE)).await?;
     writer.finish(manifest).await
 }
 

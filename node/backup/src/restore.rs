@@ -157,7 +157,7 @@ async fn wait_for_partitions(cluster: &KotobaCluster, target: u32, progress: &dy
     let (mut count, mut grown_at) = (0, Instant::now());
     loop {
         let status = cluster.get_status().await?;
-        if status.partitions.len() > count {
+        if status.partitions.len() != count {
             (count, grown_at) = (status.partitions.len(), Instant::now());
         }
         if count >= target as usize {

@@ -90,7 +90,10 @@ fn head(cluster_id: &str, days_ago: i64) -> Head {
 
 async fn made(store: &Store, head: Head) -> Listed {
     let writer = Writer::begin(store, head, &()).await.unwrap();
-    let manifest = writer.write_objects(&Pages::failing_from(usize::MAX), 2).await.unwrap();
+    let manifest = writer
+        .write_objects(&Pages::failing_from(usize::MAX), Some(2))
+        .await
+        .unwrap();
     writer.finish(manifest).await.unwrap()
 }
 
@@ -119,7 +122,7 @@ async fn one_partition_is_saved_in_several_ranges_with_each_pair_once() {
             ..head("c", 0)
         };
         let writer = Writer::begin(&store, head, &()).await.unwrap();
-        writer.write_objects(&OnePartition, 4).await.unwrap()
+        writer.write_objects(&OnePartition, Some(4)).await.unwrap()
     };
     let (whole, divided) = (saved(2).await, saved(3).await);
     assert_eq!((whole.objects.len(), divided.objects.len()), (1, 16));
@@ -191,7 +194,10 @@ async fn a_backup_that_stops_after_any_page_goes_on_without_reading_its_objects_
         let ((_folder, store), head) = (store(), head("c", 0));
         let mut writer = Writer::begin(&store, head.clone(), &()).await.unwrap();
         writer.object_bytes = 1;
-        writer.write_objects(&Pages::failing_from(pages), 1).await.unwrap_err();
+        writer
+            .write_objects(&Pages::failing_from(pages), Some(1))
+            .await
+            .unwrap_err();
         assert!(
             verify_newest(&store)
                 .await
@@ -204,7 +210,7 @@ async fn a_backup_that_stops_after_any_page_goes_on_without_reading_its_objects_
             Writer::resume(&store, head, &()).await.unwrap(),
             Pages::failing_from(6 - pages),
         );
-        let manifest = writer.write_objects(&rest, 2).await.unwrap();
+        let manifest = writer.write_objects(&rest, Some(2)).await.unwrap();
         assert_eq!(manifest.totals, whole);
         writer.finish(manifest).await.unwrap();
         verify_newest(&store).await.unwrap();
@@ -217,7 +223,7 @@ async fn two_processes_may_write_the_same_backup() {
     let mut one = Writer::begin(&store, head.clone(), &()).await.unwrap();
     let other = Writer::resume(&store, head, &()).await.unwrap();
     one.object_bytes = 1;
-    let (of_one, of_other) = tokio::join!(one.write_objects(&pages, 2), other.write_objects(&pages, 2));
+    let (of_one, of_other) = tokio::join!(one.write_objects(&pages, Some(2)), other.write_objects(&pages, Some(2)));
     for (writer, manifest) in [(one, of_one), (other, of_other)] {
         writer.finish(manifest.unwrap()).await.unwrap();
         verify_newest(&store).await.unwrap();
@@ -474,7 +480,7 @@ mod disks {
     async fn saved(replicas: Vec<StoredReplica>, is_partial: bool) -> Result<(u64, u64, String), Error> {
         let (cluster_id, (_folder, store)) = ("c".to_owned(), store());
         let options = CreateOptions {
-            parallel: 2,
+            parallel: Some(2),
             bytes_per_s: None,
             tag: String::new(),
             anew: true,

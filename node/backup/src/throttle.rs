@@ -1,8 +1,11 @@
 //! How fast a backup reads: at full speed from an idle cluster, and in small pages with pauses while clients are at work.
 //!
+//! A page mostly burdens the member that leads its partition, so each of those members has a turn of its own.
+//!
 //! Every write takes a timestamp, so the distance between two that the backup takes tells of the clients of all members.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep, sleep_until};
@@ -14,8 +17,10 @@ const BUSY_FROM: u64 = 6;
 /// Clients that have paused for less are still at work.
 const BUSY_FOR: Duration = Duration::from_secs(1);
 const PAGE_BYTES: u32 = 1 << 20;
-/// A client's request waits for at most one such page.
+/// Beside clients, pages begin with this size, and never become smaller.
 const BUSY_PAGE_BYTES: u32 = 64 << 10;
+/// A client's request waits for at most one page. Pages grow while they return within this time, and shrink if they take twice as long.
+const QUICK_PAGE: Duration = Duration::from_millis(5);
 /// Beside clients, a pause is so many times as long as the page before it took.
 const PAUSE_FACTOR: u32 = 3;
 const MAX_PAUSE: Duration = Duration::from_millis(200);
@@ -24,9 +29,10 @@ pub struct Throttle {
     /// Where it is set, clients make no difference.
     bytes_per_s: Option<u64>,
     state: Mutex<State>,
-    /// Beside clients one page is read at a time.
-    turn: tokio::sync::Mutex<()>,
 }
+
+/// Beside clients, one page is read from a member at a time. The lock holds the size of its next page.
+type Turn = Arc<tokio::sync::Mutex<u32>>;
 
 struct State {
     timestamp: Option<u64>,
@@ -34,6 +40,7 @@ struct State {
     busy_until: Option<Instant>,
     /// Under a fixed rate, when what was read so far is paid for.
     paid_at: Instant,
+    turns: BTreeMap<u64, Turn>,
 }
 
 impl Throttle {
@@ -44,8 +51,8 @@ impl Throttle {
                 timestamp: None,
                 busy_until: None,
                 paid_at: Instant::now(),
+                turns: BTreeMap::new(),
             }),
-            turn: tokio::sync::Mutex::default(),
         }
     }
 
@@ -62,23 +69,34 @@ impl Throttle {
         self.state().busy_until.is_none_or(|until| Instant::now() < until)
     }
 
-    /// Reads one page; `read` is told its size.
-    pub async fn page<T>(&self, read: impl AsyncFnOnce(u32) -> T) -> T {
+    /// Reads one page of a partition that this member leads. `read` is told its size.
+    pub async fn page<T>(&self, leader: u64, read: impl AsyncFnOnce(u32) -> T) -> T {
         if let Some(rate) = self.bytes_per_s {
             // Ten pages a second at least, so that a low rate is an even one.
             let bytes = u32::try_from(rate / 10).unwrap_or(u32::MAX).clamp(1, PAGE_BYTES);
             sleep_until(self.reserve(Duration::from_secs_f64(f64::from(bytes) / rate as f64))).await;
             return read(bytes).await;
         }
-        let turn = self.turn.lock().await;
+        let mut bytes = self.turn_of(leader).lock_owned().await;
         if !self.is_busy() {
-            drop(turn);
+            drop(bytes);
             return read(PAGE_BYTES).await;
         }
         let began = Instant::now();
-        let page = read(BUSY_PAGE_BYTES).await;
-        sleep((began.elapsed() * PAUSE_FACTOR).min(MAX_PAUSE)).await;
+        let page = read(*bytes).await;
+        let took = began.elapsed();
+        if took < QUICK_PAGE {
+            *bytes = (*bytes + *bytes / 4).min(PAGE_BYTES);
+        } else if took > 2 * QUICK_PAGE {
+            *bytes = (*bytes / 2).max(BUSY_PAGE_BYTES);
+        }
+        sleep((took * PAUSE_FACTOR).min(MAX_PAUSE)).await;
         page
+    }
+
+    fn turn_of(&self, leader: u64) -> Turn {
+        let new = || Arc::new(BUSY_PAGE_BYTES.into());
+        self.state().turns.entry(leader).or_insert_with(new).clone()
     }
 
     /// When the time of a page begins.
@@ -96,6 +114,7 @@ impl Throttle {
 
 #[cfg(test)]
 mod tests {
+    use futures::FutureExt;
     use futures::future::join_all;
 
     use super::*;
@@ -106,7 +125,7 @@ mod tests {
     async fn four_pages(throttle: &Throttle) -> (u32, Duration) {
         let began = Instant::now();
         let pages = (0..4).map(|_| {
-            throttle.page(async |bytes| {
+            throttle.page(1, async |bytes| {
                 sleep(READ).await;
                 bytes
             })
@@ -130,6 +149,28 @@ mod tests {
         assert_eq!(four_pages(&throttle).await, slow);
         sleep(BUSY_FOR).await;
         assert_eq!(four_pages(&throttle).await, quick);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn different_leaders_are_read_at_the_same_time() {
+        let throttle = Throttle::new(None);
+        let began = Instant::now();
+        join_all((1..=5).map(|leader| throttle.page(leader, async |_| sleep(READ).await))).await;
+        assert_eq!(began.elapsed(), (1 + PAUSE_FACTOR) * READ);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn pages_grow_while_they_return_quickly_and_shrink_when_they_do_not() {
+        let throttle = Throttle::new(None);
+        let last_of_many = async |time: Duration| {
+            let mut last = 0;
+            for _ in 0..20 {
+                last = throttle.page(1, async |bytes| sleep(time).map(|()| bytes).await).await;
+            }
+            last
+        };
+        assert_eq!(last_of_many(QUICK_PAGE / 2).await, PAGE_BYTES);
+        assert_eq!(last_of_many(3 * QUICK_PAGE).await, BUSY_PAGE_BYTES);
     }
 
     #[tokio::test(start_paused = true)]

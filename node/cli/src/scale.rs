@@ -9,6 +9,7 @@ use kotoba_state::placement::MAX_PARTITIONS;
 
 use crate::admin::Admin;
 use crate::rebalance::until_balanced;
+use crate::status::planned_merges_line;
 use kotoba_terminal::output::{Output, Record, confirm};
 use kotoba_terminal::{CliError, ClientArgs};
 
@@ -20,12 +21,13 @@ use kotoba_terminal::{CliError, ClientArgs};
   kotoba scale --replication-factor auto               follow the number of members, up to 3
   kotoba scale --replication-factor 1 --yes            delete copies without a question
   kotoba scale --partitions 64 --wait
-  kotoba scale --partitions auto                       double them as members are added and data grows")]
+  kotoba scale --partitions 1                          merge them, and keep one however many members join
+  kotoba scale --partitions auto                       follow the members and the data")]
 pub struct ScaleArgs {
     /// Number of copies, 1 to 7, or `auto`
     #[arg(long, value_name = "N|auto", value_parser = parse_factor, group = "number")]
     replication_factor: Option<ReplicationFactor>,
-    /// Number of partitions, which is the present one times a power of two and can never fall again, or `auto`
+    /// Number of partitions, which is the present one doubled or halved any number of times, or `auto`
     #[arg(long, value_name = "N|auto", value_parser = parse_count, group = "number")]
     partitions: Option<PartitionCount>,
     /// Wait until all partitions and copies are in place
@@ -81,6 +83,9 @@ pub(super) async fn run(args: ScaleArgs, client: &ClientArgs, output: &mut Outpu
         until_balanced(args.peer.as_deref(), client, output).await?;
     }
     let after = client.connect()?.get_status().await?;
+    if let Some(planned) = planned_merges_line(&after) {
+        eprintln!("kotoba: {planned}");
+    }
     let growth = after.growth.unwrap_or_default();
     let record = Record::new()
         .field("replication_factor", answer.replication_factor)
@@ -88,7 +93,14 @@ pub(super) async fn run(args: ScaleArgs, client: &ClientArgs, output: &mut Outpu
             "automatic",
             after.scale.unwrap_or_default().is_replication_factor_automatic,
         )
-        .field("partitions", answer.partition_count.max(growth.target_partition_count))
+        .field(
+            "partitions",
+            if growth.is_automatic {
+                growth.target_partition_count
+            } else {
+                answer.partition_count
+            },
+        )
         .field("automatic_partitions", growth.is_automatic);
     Ok(output.record(record)?)
 }

@@ -1,10 +1,13 @@
 //! `kotoba status`: the whole cluster on one screen.
 
+use std::cmp::Ordering;
 use std::io::Write;
 
 use clap::Args;
 use kotoba_proto::v1::upgrade_status::State;
-use kotoba_proto::v1::{GetStatusResponse, MoveStatus, PartitionStatus, ReplicaRole, ReplicaStatus};
+use kotoba_proto::v1::{
+    GetStatusResponse, GrowthStatus, MemberState, MemberStatus, MoveStatus, PartitionStatus, ReplicaRole, ReplicaStatus,
+};
 use serde_json::{Value, json};
 
 use crate::{member, region};
@@ -94,7 +97,15 @@ fn summary(status: &GetStatusResponse) -> Vec<(&'static str, String)> {
         ("Balance", balance_line(status)),
         ("Disks", disks_line(status)),
     ];
-    lines.extend(splits_line(status).map(|line| ("Splits", line)));
+    let is_falling = |growth: &GrowthStatus| (growth.target_partition_count as usize) < status.partitions.len();
+    let heading = if status.growth.as_ref().is_some_and(is_falling) {
+        "Merges"
+    } else {
+        "Splits"
+    };
+    lines.extend(splits_line(status).map(|line| (heading, line)));
+    lines.extend(planned_merges_line(status).map(|line| ("Merges", line)));
+    lines.extend(spare_members_line(status).map(|line| ("Spare", line)));
     let under_way = status
         .upgrade
         .iter()
@@ -179,18 +190,65 @@ fn replication_line(status: &GetStatusResponse) -> String {
     }
 }
 
-/// Returns none unless the cluster is to have more partitions.
+/// Returns none unless partitions are to be split or merged now.
 pub(super) fn splits_line(status: &GetStatusResponse) -> Option<String> {
     let growth = status.growth.as_ref()?;
-    let (serving, target) = (status.partitions.len(), growth.target_partition_count as usize);
-    let running = Vec::from_iter(growth.splitting_partitions.iter().map(u32::to_string));
+    let serving = status.partitions.len();
+    let target = growth.target_partition_count as usize;
+    let (verb, running) = if growth.merging_partitions.is_empty() {
+        ("splitting", &growth.splitting_partitions)
+    } else {
+        ("merging", &growth.merging_partitions)
+    };
+    let ids = Vec::from_iter(running.iter().map(u32::to_string)).join(", ");
     let doing = match growth.waiting_for.as_str() {
-        "" if !running.is_empty() => format!("; splitting {}", running.join(", ")),
-        reason if !running.is_empty() => format!("; splitting {}, but {reason}", running.join(", ")),
+        "" if !running.is_empty() => format!("; {verb} {ids} ({} % copied)", growth.copied_percent),
+        reason if !running.is_empty() => format!("; {verb} {ids}, but {reason}"),
         "" => String::new(),
         reason => format!("; waiting because {reason}"),
     };
-    (serving < target).then(|| format!("{serving} of {target} partitions{doing}"))
+    match serving.cmp(&target) {
+        Ordering::Less => Some(format!("{serving} of {target} partitions{doing}")),
+        Ordering::Greater if growth.least_partition_count > 0 => {
+            Some(format!("{serving} partitions become {target}{doing}"))
+        }
+        Ordering::Equal | Ordering::Greater => (!running.is_empty()).then(|| format!("{serving} partitions{doing}")),
+    }
+}
+
+/// Returns none unless an automatic number of partitions is going to fall.
+pub(super) fn planned_merges_line(status: &GetStatusResponse) -> Option<String> {
+    let planned = status.growth.as_ref()?.planned_partition_count;
+    let serving = status.partitions.len();
+    (planned > 0).then(|| {
+        format!(
+            "{serving} partitions will become {planned} once all members have been well for a while (ten minutes by default)"
+        )
+    })
+}
+
+/// Explains why some members of a cluster with one partition hold nothing.
+fn spare_members_line(status: &GetStatusResponse) -> Option<String> {
+    let is_spare = |member: &&MemberStatus| member.state() == MemberState::Active && member.replicas == 0;
+    let keeps_one = status
+        .growth
+        .as_ref()
+        .is_none_or(|growth| growth.target_partition_count == 1);
+    let is_balanced = status.rebalance.as_ref().is_some_and(|rebalance| rebalance.balanced);
+    let is_settled = keeps_one && status.partitions.len() == 1 && is_balanced;
+    let spare = Vec::from_iter(
+        status
+            .members
+            .iter()
+            .filter(is_spare)
+            .map(|member| member.id.to_string()),
+    );
+    let subject = match spare.as_slice() {
+        [] => return None,
+        [only] => format!("member {only} holds"),
+        several => format!("members {} hold", several.join(", ")),
+    };
+    is_settled.then(|| format!("{subject} no copy of the only partition, and will get one if a copy is lost"))
 }
 
 pub(super) fn balance_line(status: &GetStatusResponse) -> String {
@@ -296,6 +354,10 @@ fn to_json(status: &GetStatusResponse) -> Value {
             "target_partition_count": growth.target_partition_count,
             "is_automatic": growth.is_automatic,
             "splitting_partitions": growth.splitting_partitions,
+            "merging_partitions": growth.merging_partitions,
+            "copied_percent": growth.copied_percent,
+            "least_partition_count": growth.least_partition_count,
+            "planned_partition_count": growth.planned_partition_count,
             "waiting_for": growth.waiting_for,
         })),
         "membership": {

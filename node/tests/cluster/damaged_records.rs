@@ -106,6 +106,7 @@ fn assert_named(rows: Vec<Row>) {
 
 /// Damages the second member's replicas while it does not run.
 async fn damage_second(cluster: &mut Cluster, change: impl Fn(&mut [u8]) -> usize) {
+    cluster.resolved().await;
     cluster.stop(2).await;
     assert!(change_states(&cluster.data_dir(2), change) > 0);
     cluster.start(2).await;

@@ -16,6 +16,7 @@ const QUICK: MembershipConfig = MembershipConfig {
     max_missed_heartbeats: 3,
     failure_timeout: Duration::from_millis(1_500),
     replacement_after: None,
+    merge_after: None,
     balance_leaders: false,
     gather_leaders: None,
 };

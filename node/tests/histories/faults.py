@@ -1,4 +1,4 @@
-"""Kills, pauses, adds and drains members, and splits partitions. Every fault returns with all members running again."""
+"""Kills, pauses, adds and drains members, and splits and merges partitions. Every fault returns with all members running again."""
 
 import time
 from collections.abc import Callable
@@ -10,7 +10,7 @@ from history import History
 from waiting import until
 
 KINDS = ["kill", "kill of all members", "pause", "lag", "join", "drain", "kill during the founding", "kill during a join"]
-KINDS += ["split", "kill during a split"]
+KINDS += ["split", "kill during a split", "merge", "kill during a merge"]
 # The short outages end before an election, and the long ones after the member has been suspected.
 OUTAGES_S = [0.0, 0.3, 1.5, 4.0]
 PAUSES_S = [0.3, 1.5, 3.0, 6.0]
@@ -28,7 +28,7 @@ class Faults:
     def round(self) -> list[Callable[[], None]]:
         """Returns every kind of fault in a random order, in which the join precedes the drain."""
         faults = [self._kill, self._kill, self._kill_all, self._pause, self._pause, self._lag, self._join, self._drain]
-        faults += [self._split, self._split]
+        faults += [self._split, self._split, self._merge]
         self._random.shuffle(faults)
         first, second = sorted([faults.index(self._join), faults.index(self._drain)])
         faults[first] = self._join
@@ -115,19 +115,29 @@ class Faults:
         cluster.retire(leaver)
 
     def _split(self) -> None:
-        """Doubles the partitions, and kills members meanwhile."""
+        """Doubles or quadruples the partitions, and kills members meanwhile."""
+        target = self._random.choice([2, 4]) * len(self._cluster.status()["partitions"])
+        if target <= MAX_PARTITIONS:
+            self._change_partitions("split", target)
+
+    def _merge(self) -> None:
+        """Halves the partitions or returns to the founding ones, and kills members meanwhile."""
+        least = self._cluster.status()["growth"]["least_partition_count"]
+        if len(self._cluster.status()["partitions"]) == least:
+            self._change_partitions("split", 2 * least)
+        half = len(self._cluster.status()["partitions"]) // 2
+        self._change_partitions("merge", self._random.choice([least, half]))
+
+    def _change_partitions(self, kind: str, target: int) -> None:
         cluster = self._cluster
-        target = 2 * len(cluster.status()["partitions"])
-        if target > MAX_PARTITIONS:
-            return
-        self._history.note_fault("split", str(target))
-        until("the start of a doubling", lambda: cluster.succeeds("scale", "--partitions", str(target)))
+        self._history.note_fault(kind, str(target))
+        until(f"the start of a {kind}", lambda: cluster.succeeds("scale", "--partitions", str(target)))
         for _ in range(3):
-            time.sleep(self._random.uniform(0.2, 1.2))
-            if len(cluster.status()["partitions"]) < target:
-                self._restart("kill during a split", [self._choose_victim()], OUTAGES_S[:3])
+            time.sleep(self._random.uniform(0.1, 0.8))
+            if len(cluster.status()["partitions"]) != target:
+                self._restart(f"kill during a {kind}", [self._choose_victim()], OUTAGES_S[:3])
                 cluster.wait_until_healthy()
-        until("the end of the doubling", lambda: cluster.succeeds("scale", "--partitions", str(target), "--wait"))
+        until(f"the end of the {kind}", lambda: cluster.succeeds("scale", "--partitions", str(target), "--wait"))
 
     def _choose_victim(self) -> Member:
         """Prefers the leader of the meta group, because it issues the timestamps and builds the indexes."""

@@ -58,12 +58,10 @@ async fn write(client: &KotobaCluster, longest: &mut Duration) {
     }
 }
 
-/// Returns whether five members hold three copies of 16 partitions, with even numbers of replicas and leaders.
-///
-/// The placement leaves a member alone if it has its share of 9.6 replicas to within a tenth, rounded outwards.
+/// Returns whether five members hold three copies of 8 partitions, with even numbers of replicas and leaders.
 fn is_even(status: &GetStatusResponse) -> bool {
-    let has_share = |member: &MemberStatus| (8..=11).contains(&member.replicas) && (3..=4).contains(&member.leaders);
-    let is_done = status.members.len() == 5 && status.partitions.len() == 16 && status.moves.is_empty();
+    let has_share = |member: &MemberStatus| (4..=5).contains(&member.replicas) && (1..=2).contains(&member.leaders);
+    let is_done = status.members.len() == 5 && status.partitions.len() == 8 && status.moves.is_empty();
     is_done && status.members.iter().all(has_share)
 }
 

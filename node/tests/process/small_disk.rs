@@ -277,7 +277,7 @@ fn a_partition_that_was_split_gives_its_disk_space_back() {
                 let descriptors = fs::read_dir(format!("/proc/{}/fd", member.pid())).unwrap();
                 let paths = descriptors.filter_map(|descriptor| fs::read_link(descriptor.ok()?.path()).ok());
                 let states = Vec::from_iter(paths.filter(|path| path.to_string_lossy().contains(".redb")));
-                let has_split = member.log().contains("a split ends");
+                let has_split = member.log().contains("a split or a merge ends");
                 ensure(has_split && states.len() == 3, || format!("{states:?}"))
             },
         )

@@ -48,14 +48,9 @@ pub async fn wait_for_recovery(cluster: &Cluster, clients: &Arc<Clients>, deadli
     trace("== the cluster has recovered");
 }
 
-/// Waits until a cluster with automatic settings has two partitions for each member, if it has more members than copies.
-pub async fn wait_for_growth(cluster: &Cluster, deadline: Duration) {
-    let members = cluster.numbers().len();
-    let expected = if members > 3 {
-        (2 * members).next_power_of_two()
-    } else {
-        1
-    };
+/// Waits until a cluster with automatic settings has eight partitions if it has more members than copies, and else one.
+pub async fn wait_for_growth(cluster: &Cluster, members: u64, deadline: Duration) {
+    let expected = if members > 3 { 8 } else { 1 };
     by(deadline, async || {
         let status = cluster.client().get_status().await.map_err(|error| error.to_string())?;
         let partitions = status.partitions.len();
@@ -107,10 +102,11 @@ async fn check_placement(cluster: &Cluster) -> Result<(), String> {
         ensure(is_active, || format!("member {number} does not know of its removal"))?;
     }
     if let Some(growth) = &status.growth {
-        let has_all = status.partitions.len() as u32 >= growth.target_partition_count;
-        ensure(has_all && growth.splitting_partitions.is_empty(), || {
-            format!("{growth:?}")
-        })?;
+        let has_all = status.partitions.len() as u32 == growth.target_partition_count;
+        ensure(
+            has_all && growth.splitting_partitions.is_empty() && growth.merging_partitions.is_empty(),
+            || format!("{growth:?}"),
+        )?;
     }
     for partition in &status.partitions {
         // A member that was given up cannot delete its old replicas. They stay listed until an administrator removes it.

@@ -28,6 +28,10 @@ const RETENTION_S: u32 = 7 * 24 * 3_600;
 const HISTORY_RETENTION: Duration = Duration::from_secs(120);
 /// With this number of partitions, the cluster chooses that number and the replication factor.
 const AUTOMATIC: u32 = 0;
+/// The default would outlast every run.
+const MERGE_AFTER: Duration = Duration::from_secs(2);
+/// Faults can make a request to leave fail, so it is made so many times.
+const ROUNDS_OF_SHRINKING: u32 = 4;
 
 #[derive(Debug)]
 pub struct Scenario {
@@ -35,6 +39,8 @@ pub struct Scenario {
     pub partitions: u32,
     /// This many members join without a request of an administrator.
     pub newcomers: u64,
+    /// The newcomers leave again while the events go on.
+    pub shrinks: bool,
     /// A run with only a few kinds of events combines them more often than a run with all.
     pub events: Vec<Event>,
     /// This fault replaces the random events.
@@ -70,6 +76,7 @@ impl Scenario {
             members: random.random_range(3..=5),
             partitions: *[1, 2, 2, 4].choose(random).unwrap(),
             newcomers: 0,
+            shrinks: false,
             events: Event::ALL.choose_multiple(random, kinds).copied().collect(),
             lasting_fault: None,
             duration: Duration::from_secs(60),
@@ -83,13 +90,15 @@ impl Scenario {
     }
 
     fn growing_by_itself(mut self, variant: u64) -> Self {
-        (self.members, self.newcomers) = [(1, 2), (3, 1), (1, 3)][variant as usize % 3];
+        (self.members, self.newcomers) = [(1, 2), (3, 1), (1, 3), (3, 2)][variant as usize % 4];
+        self.shrinks = self.newcomers == 2 && self.members == 3;
         self.partitions = AUTOMATIC;
         self.gathers_leaders = None;
         let needs_copies = |event: &Event| matches!(event, Event::LostDisk | Event::OlderDisk | Event::FailedSync);
-        let resizes = |event: &Event| matches!(event, Event::Join | Event::Drain | Event::Split);
+        let resizes = |event: &Event| matches!(event, Event::Join | Event::Drain | Event::Split | Event::Merge);
+        let has_copies = self.members >= 3 && !self.shrinks;
         self.events
-            .retain(|event| !resizes(event) && (self.members >= 3 || !needs_copies(event)));
+            .retain(|event| !resizes(event) && (has_copies || !needs_copies(event)));
         if self.events.is_empty() {
             self.events.push(Event::Kill);
         }
@@ -122,16 +131,29 @@ impl Scenario {
             Some(fault) => events.run_lasting(fault).await,
             None => events.run_for(self.duration).await,
         }
+        for _ in 0..if self.shrinks { ROUNDS_OF_SHRINKING } else { 0 } {
+            events.remove_newcomers();
+            events.run_for(self.duration / ROUNDS_OF_SHRINKING).await;
+        }
         let deadline = elapsed() + RECOVERY_TIME;
         clients.stop();
         events.end().await;
         running_clients.join_all().await;
         let mut consumer = consumer.await.unwrap();
 
+        if self.shrinks {
+            events.remove_newcomers();
+            events.end().await;
+        }
         let cluster = &events.cluster;
         let is_automatic = self.partitions == AUTOMATIC;
         if is_automatic {
-            wait_for_growth(cluster, deadline).await;
+            let members = if self.shrinks {
+                self.members
+            } else {
+                self.members + self.newcomers
+            };
+            wait_for_growth(cluster, members, deadline).await;
         }
         wait_for_recovery(cluster, &clients, deadline).await;
         by(deadline, async || {
@@ -151,6 +173,7 @@ impl Scenario {
             "clusters that split by themselves",
             (is_automatic && self.members + self.newcomers > 3).into(),
         );
+        counts.add("clusters that grew and shrank by themselves", self.shrinks.into());
 
         let mut history = clients.history.lock().unwrap().clone();
         history.last_disturbance = history.last_disturbance.max(invariants::last_election());
@@ -176,7 +199,7 @@ impl Scenario {
             state_cache_bytes: self.state_cache_bytes,
             history_retention: Some(HISTORY_RETENTION),
             gather_leaders: self.gathers_leaders,
-            ..Pace::default()
+            ..Pace::merging_after(MERGE_AFTER)
         };
         let cluster = Cluster::with(pace, self.members, self.partitions).await;
         for member in cluster.numbers() {

@@ -41,7 +41,7 @@ fn writes_resume_soon_after_all_members_die_during_a_split() {
         clients.keep_busy(PATIENCE);
         let running_clients = clients.start(&cluster, &list_ids);
         outcome_of(&cluster, "scale --partitions 4").await.unwrap();
-        let is_splitting = || cluster.running(1).catalogue.get().splits().next().is_some();
+        let is_splitting = || cluster.running(1).catalogue.get().regroupings().next().is_some();
         assert!(becomes(is_splitting, PATIENCE).await);
         // A split of this size takes about 50 ms.
         sleep(rand::random_range(Duration::ZERO..Duration::from_millis(50))).await;

@@ -33,7 +33,7 @@ pub use coordinator::{
 pub use latch::{LatchError, LatchedKeys, Latches};
 pub use message::{Failure, Newest, Reply, Request, Response};
 pub use participant::{
-    Horizon, IndexAnswer, Invalidation, LeaderSettings, PartitionLeader, ReadIndex, SplitOutcome, Splitter,
+    Horizon, IndexAnswer, Invalidation, LeaderSettings, PartitionLeader, ReadIndex, RegroupingLeader, RegroupingOutcome,
 };
 
 /// The log target of events that name a path which only some workloads take. The simulation counts them by their messages, and

@@ -15,6 +15,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::lock::{LockHolder, LockReply, LockRequest, Renewal};
+use crate::participant::{MergeReply, MergeStep};
 use crate::view::fetch::{Extracts, Fetch};
 
 /// Of requests and responses; members of one cluster may run two versions for the time of an upgrade.
@@ -75,6 +76,7 @@ pub enum Request {
     /// Leaders of format 0 send this before they write. Followers of this build use no read lease, and agree at once.
     GiveUpReadLease,
     /// As `Prepare`; transactions that have committed at these timestamps are resolved by the same entry.
+    /// Only coordinators of earlier releases send it.
     PrepareBehind {
         committed: Vec<(TxnId, Timestamp)>,
         prepare: Prepare,
@@ -127,6 +129,20 @@ pub enum Request {
     Open(Inheritance),
     /// Asks for extracts of the newest versions. This needs format level 3.
     Fetch(Fetch),
+    /// The leader of a merge's first parent sends this to the other parents. It and the later requests need format level 4.
+    Merge {
+        child: PartitionId,
+        step: MergeStep,
+    },
+    /// The leader of a parent sends this to the child of a merge.
+    ReceiveFrom {
+        parent: PartitionId,
+        page: SplitPage,
+    },
+    /// Waits a moment while a split or a merge keeps new commits from leaving intents.
+    AwaitPause {
+        is_large: bool,
+    },
 }
 
 /// Whether what was read still holds at a later timestamp.
@@ -247,6 +263,9 @@ pub enum Reply {
     Received(Received),
     Opened,
     Extracts(Extracts),
+    Merge(MergeReply),
+    /// Tells whether the pause still lasts.
+    Paused(bool),
 }
 
 /// What was read is now.
@@ -307,9 +326,12 @@ pub enum Failure {
     /// Nothing was done.
     #[error("another transaction has locked data that this transaction writes")]
     Locked,
-    /// Nothing was done. A commit also fails so if a partition that it has only read was split.
-    #[error("partition {0} has been split")]
+    /// Nothing was done. A commit also fails so if a partition that it has only read was split or merged.
+    #[error("partition {0} has been split or merged")]
     Ended(PartitionId),
+    /// Nothing was done. The router asks again until the partition has thawed or ended, so it never passes this on.
+    #[error("the partition waits for the end of a merge")]
+    Frozen,
 }
 
 /// What a read looks at, gaps included.

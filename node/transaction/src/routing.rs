@@ -1,17 +1,19 @@
-//! Finds the partitions of keys, spans and reads, and asks again where a partition has been split.
+//! Finds the partitions of keys, spans and reads, and asks again where a partition has been split or merged.
 //!
 //! A key lies in the partition of its slot, with one exception. The entries of a plain index begin with the first slot of a
 //! founding partition, and lie in the partition of their entity. A split therefore changes no key, and a range of such entries
 //! is spread over all partitions that have come from the founding one.
+//!
+//! Each partition has its own copies of the fences and the markers, in its first slot. A merge keeps those of its first parent.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use kotoba_graph::id::Slot;
 use kotoba_graph::key::index::{self, follow_their_entities, follows_its_entity};
 use kotoba_graph::key::{DatabaseId, SlotRange};
-use kotoba_graph::read::{Read, SlotScan};
+use kotoba_graph::read::{Answer, Read, SlotScan};
 use kotoba_state::ids::PartitionId;
-use kotoba_state::kv::{Decided, Span, TxnId, slot_of};
+use kotoba_state::kv::{Decided, Key, SLOT_BYTES, Span, TxnId, slot_of};
 use kotoba_state::placement::Layout;
 
 use crate::boundary::{CallError, Partitions};
@@ -24,6 +26,22 @@ pub fn home_slot(layout: &Layout, key: &[u8]) -> u16 {
 
 pub fn partition_of_key(layout: &Layout, key: &[u8]) -> PartitionId {
     layout.partition_of(home_slot(layout, key))
+}
+
+/// Returns whether each partition has its own copy of a key.
+pub(crate) fn has_copies(key: &[u8]) -> bool {
+    index::is_fence(key) || index::index_of_marker(key).is_some()
+}
+
+/// Returns the partition of a key, with the key under which that partition has it.
+///
+/// The slot of a copy may have begun a partition that has since been merged. The child's own copy then stands for it.
+fn locate(layout: &Layout, mut key: Key) -> (PartitionId, Key) {
+    let partition = partition_of_key(layout, &key);
+    if has_copies(&key) {
+        key[..SLOT_BYTES].copy_from_slice(&layout.slots_of(partition).0.to_be_bytes());
+    }
+    (partition, key)
 }
 
 /// Returns whether a range that begins with this key can lie in several partitions.
@@ -59,7 +77,10 @@ pub(crate) fn stored_span(database: DatabaseId, span: Span) -> Span {
 /// Cuts a span at the borders of partitions.
 pub fn spread(layout: &Layout, span: Span) -> Vec<(PartitionId, Span)> {
     match span {
-        Span::Key(ref key) => vec![(partition_of_key(layout, key), span)],
+        Span::Key(key) => {
+            let (partition, key) = locate(layout, key);
+            vec![(partition, Span::Key(key))]
+        }
         Span::Range { ref from, .. } if is_spread(layout, from) => {
             let (first, last) = layout.founding_slots(slot_of(from));
             layout
@@ -94,7 +115,10 @@ pub fn spread(layout: &Layout, span: Span) -> Vec<(PartitionId, Span)> {
 /// Gives `put` the part of a read that each partition answers.
 pub(crate) fn spread_read(layout: &Layout, read: Read, put: &mut dyn FnMut(PartitionId, Read)) {
     match read {
-        Read::Get { ref key } => put(partition_of_key(layout, key), read),
+        Read::Get { key } => {
+            let (partition, key) = locate(layout, key);
+            put(partition, Read::Get { key });
+        }
         Read::Within { first, last, scan } => spread_entries(layout, (first.number(), last.number()), &scan, put),
         Read::Scan { ref from, .. } | Read::ScanBack { ref from, .. } if is_spread(layout, from) => {
             spread_entries(layout, layout.founding_slots(slot_of(from)), &read, put);
@@ -126,10 +150,24 @@ pub(crate) fn spread_read(layout: &Layout, read: Read, put: &mut dyn FnMut(Parti
     }
 }
 
+/// After a merge, a partition may have more slots than the scan asks for. The scan then keeps its bounds.
 fn spread_entries(layout: &Layout, (first, last): (u16, u16), scan: &Read, put: &mut dyn FnMut(PartitionId, Read)) {
     for partition in layout.within(first, last) {
-        let ((first, last), scan) = (slots_of(layout, partition), Box::new(scan.clone()));
+        let (own_first, own_last) = layout.slots_of(partition);
+        let (first, last) = as_slots((first.max(own_first), last.min(own_last)));
+        let scan = Box::new(scan.clone());
         put(partition, Read::Within { first, last, scan });
+    }
+}
+
+/// Removes the index entries that a partition has answered beyond the bounds of a read.
+///
+/// A scan that began before a merge continues once for each parent, and each continuation must give only that parent's entries.
+pub(crate) fn keep_to_bounds(layout: &Layout, partition: PartitionId, read: &Read, answer: &mut Answer) {
+    if let (Read::Within { first, last, .. }, Answer::Pairs { pairs, .. }) = (read, answer)
+        && (*first, *last) != slots_of(layout, partition)
+    {
+        pairs.retain(|(key, _)| (first.number()..=last.number()).contains(&home_slot(layout, key)));
     }
 }
 
@@ -148,7 +186,10 @@ fn parts_of_search(layout: &Layout, partition: PartitionId, entries: &SlotScan) 
 }
 
 fn slots_of(layout: &Layout, partition: PartitionId) -> (Slot, Slot) {
-    let (first, last) = layout.slots_of(partition);
+    as_slots(layout.slots_of(partition))
+}
+
+fn as_slots((first, last): (u16, u16)) -> (Slot, Slot) {
     (
         Slot::new(first).unwrap_or(Slot::LAST),
         Slot::new(last).unwrap_or(Slot::LAST),
@@ -166,11 +207,14 @@ pub async fn call_by_key(partitions: &dyn Partitions, key: &[u8], request: Reque
     }
 }
 
-/// Asks the leaders of all partitions. The replies cover every slot once.
+/// Asks the leaders of all partitions. The replies cover every slot, some of them twice after a merge.
 pub async fn call_everywhere(partitions: &dyn Partitions, request: Request) -> Result<Vec<Reply>, CallError> {
-    let (mut left, mut replies) = (partitions.all(), Vec::new());
+    let mut left = BTreeSet::from_iter(partitions.all());
+    let mut replies = Vec::new();
     while !left.is_empty() {
-        let requests = left.drain(..).map(|partition| (partition, request.clone()));
+        let requests = std::mem::take(&mut left)
+            .into_iter()
+            .map(|partition| (partition, request.clone()));
         for answer in partitions.call_all(requests.collect()).await {
             match answer {
                 Err(CallError::Failed(Failure::Ended(parent))) => left.extend(successors(partitions, parent)),
@@ -183,9 +227,7 @@ pub async fn call_everywhere(partitions: &dyn Partitions, request: Request) -> R
 
 /// Returns the partitions that serve in the place of one that has ended.
 pub fn successors(partitions: &dyn Partitions, parent: PartitionId) -> Vec<PartitionId> {
-    let layout = partitions.layout();
-    let (first, last) = layout.slots_of(parent);
-    layout.within(first, last).collect()
+    partitions.layout().overlapping(parent).collect()
 }
 
 /// Resolves a transaction's intents in these slots, and returns the slots in which none is left.
@@ -208,7 +250,7 @@ pub(crate) async fn resolve_intents(
         for (slots, reply) in grouped.into_values().zip(replies) {
             match reply {
                 Ok(Reply::Resolved) => resolved.extend(slots),
-                // After a split, the intents may be in the children.
+                // After a split or a merge, the intents may be in the children.
                 Ok(Reply::PartlyResolved) | Err(CallError::Failed(Failure::Ended(_))) => left.extend(slots),
                 Ok(_) | Err(_) => {}
             }

@@ -80,6 +80,12 @@ pub struct Config {
     #[schemars(range(min = 0, max = 31536000))]
     pub replacement_after_s: Option<i64>,
 
+    /// Time for which all members must be well before an automatic number of partitions falls, in seconds. 0 disables
+    /// this. Default 600.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0, max = 31536000))]
+    pub merge_after_s: Option<i64>,
+
     /// Where the leaders stand while every member holds every partition: Gathered on one member, which is faster, or
     /// Spread over all. If it is omitted, the cluster keeps its choice, which is Gathered if it was created with 0.4.0 or
     /// later.
@@ -222,7 +228,7 @@ const MOST_MIB: i64 = 1_048_576;
 
 impl Config {
     /// All settings that count something, set or not.
-    pub fn numbers(&self) -> [Number; 18] {
+    pub fn numbers(&self) -> [Number; 19] {
         let number = |field, variable, value, least, most| Number {
             field,
             variable,
@@ -273,6 +279,7 @@ impl Config {
                 0,
                 YEAR_S,
             ),
+            number("mergeAfterS", "KOTOBA_MERGE_AFTER_S", self.merge_after_s, 0, YEAR_S),
             number(
                 "stateCacheMib",
                 "KOTOBA_STATE_CACHE_MIB",

@@ -138,16 +138,17 @@ pub struct KotobaClusterSpec {
     #[schemars(range(min = 1, max = 7))]
     pub replication_factor: Option<i32>,
 
-    /// If true, the number of copies follows the number of members, up to 3, and the partitions double as members are added
-    /// and data grows; replicationFactor and partitions are then only the initial values. If false, the numbers change only
+    /// If true, the number of copies follows the number of members, up to 3, and the number of partitions follows the members
+    /// and the data; replicationFactor and partitions are then only the initial values. If false, the numbers change only
     /// with those fields. By default, a number is automatic if its field is not set, except in a cluster that an earlier
     /// release created.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub auto_scale: Option<bool>,
 
-    /// Number of partitions that the graph is divided into. It can later be multiplied by a power of two, but never
-    /// lowered. By default, a cluster starts with 1 if every member holds a copy of everything and autoScale is not false.
-    /// Otherwise it starts with 16, or with at least 64 if it has nine or more members.
+    /// Number of partitions that the graph is divided into. It can later be doubled or halved any number of times, but
+    /// cannot fall below a number that was named when the cluster was created. By default, a cluster starts with 1 if every
+    /// member holds a copy of everything, or with 16 if autoScale is then false. Otherwise it starts with 8, or with at least
+    /// 64 if it has nine or more members.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1024))]
     pub partitions: Option<i32>,

@@ -261,9 +261,10 @@ fn catalogue(slot: u32, answer: v1::GetStatusResponse) -> Catalogue {
         linearizable: answer.linearizable,
         leader_member_id: (answer.leader_member_id != 0).then_some(answer.leader_member_id),
         members: answer.members.into_iter().filter_map(member).collect(),
-        partitions: stats
-            .partition_count
-            .max(u32::try_from(answer.partitions.len()).unwrap_or(0)),
+        partitions: match u32::try_from(answer.partitions.len()) {
+            Ok(serving @ 1..) => serving,
+            Ok(0) | Err(_) => stats.partition_count,
+        },
         growth: answer.growth.unwrap_or_default(),
         under_replicated: replication.under_replicated_partitions,
         leaderless: replication.leaderless_partitions,

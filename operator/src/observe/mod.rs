@@ -457,8 +457,15 @@ pub struct Catalogue {
 }
 
 impl Catalogue {
-    /// Returns the lowest number of partitions that the database can still be told to have.
-    pub fn least_partitions(&self) -> u32 {
+    pub fn can_merge(&self) -> bool {
+        self.growth.least_partition_count > 0
+    }
+
+    /// Returns the number of partitions at which the database stays if it is told not to go on.
+    pub fn settled_partitions(&self) -> u32 {
+        if self.is_merging() {
+            return self.growth.target_partition_count;
+        }
         let begun = self.partitions + u32::from(!self.growth.splitting_partitions.is_empty());
         let mut count = self.growth.target_partition_count.max(begun).max(1);
         while count.is_multiple_of(2) && count / 2 >= begun.max(1) {
@@ -467,16 +474,44 @@ impl Catalogue {
         count
     }
 
-    pub fn splits_left(&self) -> u32 {
-        self.growth.target_partition_count.saturating_sub(self.partitions)
+    /// Returns the lowest number of partitions that the database can be told to have.
+    pub fn least_partitions(&self) -> u32 {
+        if self.can_merge() {
+            self.growth.least_partition_count
+        } else {
+            self.settled_partitions()
+        }
     }
 
-    /// Describes the progress of the splits, unless the database has all its partitions.
-    pub fn splits_message(&self) -> Option<String> {
-        let (serving, target) = (self.partitions, self.growth.target_partition_count);
-        let progress = format!("partitions are being split: {serving} of {target} serve");
-        (self.splits_left() > 0).then(|| match self.growth.waiting_for.as_str() {
-            "" => progress,
+    /// Returns whether the database has more partitions than it should.
+    pub fn is_merging(&self) -> bool {
+        self.can_merge() && self.growth.target_partition_count < self.partitions
+    }
+
+    /// Returns the number of partitions that splits have yet to add, or merges to remove.
+    pub fn partitions_to_change(&self) -> u32 {
+        if self.is_merging() {
+            self.partitions - self.growth.target_partition_count
+        } else {
+            self.growth.target_partition_count.saturating_sub(self.partitions)
+        }
+    }
+
+    /// Describes the progress of the splits or merges, unless the database has the partitions that it should.
+    pub fn growth_message(&self) -> Option<String> {
+        /// Each change of the message is a write to the API server.
+        const PERCENT_STEP: u32 = 10;
+        let serving = self.partitions;
+        let target = self.growth.target_partition_count;
+        let progress = if self.is_merging() {
+            format!("{serving} partitions are being merged into {target}")
+        } else {
+            format!("partitions are being split: {serving} of {target} serve")
+        };
+        let percent = self.growth.copied_percent / PERCENT_STEP * PERCENT_STEP;
+        (self.partitions_to_change() > 0).then(|| match self.growth.waiting_for.as_str() {
+            "" if percent == 0 => progress,
+            "" => format!("{progress}; the present step has copied {percent} %"),
             reason => format!("{progress}; {reason}"),
         })
     }

@@ -62,7 +62,7 @@ fn change(
     let may_be_mended = change.waits.as_ref().is_some_and(|wait| {
         matches!(
             wait.predicate,
-            Predicate::ScaleInRefused | Predicate::PartitionsRefused | Predicate::Splitting
+            Predicate::ScaleInRefused | Predicate::PartitionsRefused | Predicate::Splitting | Predicate::Merging
         )
     });
     let change = scale.filter(|_| change.is_rest() || may_be_mended).unwrap_or(change);
@@ -347,7 +347,7 @@ fn rebalance(catalogue: &Catalogue, census: &Census<'_>) -> Option<Next> {
     }
     // If new members take replicas over, the disks of the others get room for the splits.
     let may_make_room = catalogue.growth.lacks_disk_room && !state.balanced;
-    if let Some(wait) = scale::splits(catalogue).filter(|_| census.lost.is_empty() && !may_make_room) {
+    if let Some(wait) = scale::growth(catalogue).filter(|_| census.lost.is_empty() && !may_make_room) {
         return Some(wait);
     }
     if state.balanced || !census.lost.is_empty() {

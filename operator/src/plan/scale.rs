@@ -26,13 +26,13 @@ pub fn applied_scale(cluster: &ValidatedCluster, observed: &Observed) -> Applied
 
 /// Returns the fields of the spec that the database should follow now.
 ///
-/// The spare member of a move would make a small cluster split its partitions, which cannot be undone. The numbers are therefore
+/// The spare member of a move would make a small cluster split its partitions, and copy all its data twice. The numbers are therefore
 /// fixed from before the first spare member until the last one has gone.
 pub fn wanted_scale(cluster: &ValidatedCluster, observed: &Observed) -> AppliedScale {
     let spec = cluster.scale();
     let would_split = observed.database.catalogue().is_some_and(|catalogue| {
         let has_all_everywhere = (SAFE_COPIES..=catalogue.replication_factor).contains(&cluster.replicas);
-        catalogue.can_scale && has_all_everywhere && catalogue.least_partitions() < PARTITIONS_OF_FOUR_MEMBERS
+        catalogue.can_scale && has_all_everywhere && catalogue.settled_partitions() < PARTITIONS_OF_FOUR_MEMBERS
     });
     let has_spare = observed
         .stateful_set
@@ -80,7 +80,7 @@ pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed, catalogue: &
         // The number was not edited, so it only stops following the cluster.
         (_, Some(_) | None) => Some(Number::Fixed(present)),
     };
-    let (present_factor, present_count) = (catalogue.replication_factor, catalogue.least_partitions());
+    let (present_factor, present_count) = (catalogue.replication_factor, catalogue.settled_partitions());
     let factor = asked(applied.replication_factor, spec.replication_factor, present_factor);
     let partitions = asked(applied.partitions, spec.partitions, present_count);
     let activity = Activity::Rebalancing;
@@ -94,12 +94,8 @@ pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed, catalogue: &
         return (!is_needless).then(|| Next::wait(activity, Predicate::CopiesRefused, message.to_owned()));
     }
     if let Some(Number::Fixed(count)) = partitions
-        && !(count.is_multiple_of(present_count) && (count / present_count).is_power_of_two())
+        && let Some(message) = why_unreachable(catalogue, count)
     {
-        let message = format!(
-            "spec.partitions is {count}, but the database has {present_count}, and their number can only double: set it to \
-             {present_count} times a power of two. To have fewer, restore a backup into a new cluster"
-        );
         return Some(Next::wait(activity, Predicate::PartitionsRefused, message));
     }
     if let Some(Number::Fixed(factor)) = factor
@@ -115,12 +111,37 @@ pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed, catalogue: &
     Some(Next::step(activity, Step::Scale(step)))
 }
 
-/// Returns the wait for the splits that the database carries out by itself.
-pub(super) fn splits(catalogue: &Catalogue) -> Option<Next> {
-    let message = catalogue.splits_message()?;
-    let predicate = match catalogue.growth.lacks_disk_room {
-        true => Predicate::PartitionsRefused,
-        false => Predicate::Splitting,
+fn why_unreachable(catalogue: &Catalogue, count: u32) -> Option<String> {
+    let least = catalogue.least_partitions();
+    if count.is_multiple_of(least) && (count / least).is_power_of_two() {
+        return None;
+    }
+    Some(if catalogue.can_merge() {
+        let remedy = if count < least {
+            ". To have fewer, restore a backup into a new cluster"
+        } else {
+            ""
+        };
+        format!(
+            "spec.partitions is {count}, but the database can only have {least} times a power of two: set it to such a number{remedy}"
+        )
+    } else {
+        format!(
+            "spec.partitions is {count}, but the database has {least}, and their number can only double until its upgrade to \
+             this release is finished: set it to {least} times a power of two"
+        )
+    })
+}
+
+/// Returns the wait for the splits or merges that the database carries out by itself.
+pub(super) fn growth(catalogue: &Catalogue) -> Option<Next> {
+    let message = catalogue.growth_message()?;
+    let predicate = if catalogue.growth.lacks_disk_room {
+        Predicate::PartitionsRefused
+    } else if catalogue.is_merging() {
+        Predicate::Merging
+    } else {
+        Predicate::Splitting
     };
     Some(Next::wait(Activity::Rebalancing, predicate, message))
 }

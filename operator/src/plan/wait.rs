@@ -23,7 +23,8 @@ pub enum Predicate {
     MembersDown,
     MovesOpen,
     Splitting,
-    /// The number of partitions cannot be reached, or the disks have no room to split them.
+    Merging,
+    /// The number of partitions cannot be reached, or the disks have no room to split or merge them.
     PartitionsRefused,
     LostVolume,
     /// Partitions are moved off a member that leaves.
@@ -66,7 +67,7 @@ pub enum Predicate {
 
 impl Predicate {
     /// All of them, so that a name leads to the rule.
-    pub const ALL: [Predicate; 36] = [
+    pub const ALL: [Predicate; 37] = [
         Predicate::NameTaken,
         Predicate::PodsStarting,
         Predicate::ForeignData,
@@ -79,6 +80,7 @@ impl Predicate {
         Predicate::MembersDown,
         Predicate::MovesOpen,
         Predicate::Splitting,
+        Predicate::Merging,
         Predicate::PartitionsRefused,
         Predicate::LostVolume,
         Predicate::Draining,
@@ -119,6 +121,7 @@ impl Predicate {
             Predicate::MembersDown => "MembersDown",
             Predicate::MovesOpen => "MovesOpen",
             Predicate::Splitting => "Splitting",
+            Predicate::Merging => "Merging",
             Predicate::PartitionsRefused => "PartitionsRefused",
             Predicate::LostVolume => "LostVolume",
             Predicate::Draining => "Draining",
@@ -176,6 +179,7 @@ impl Predicate {
             | Predicate::MembersDown
             | Predicate::MovesOpen
             | Predicate::Splitting
+            | Predicate::Merging
             | Predicate::Draining
             | Predicate::ReplacementUnsafe
             | Predicate::PodNotReady

@@ -253,6 +253,7 @@ fn progressing(view: &View<'_>) -> Verdict {
             | Predicate::MembersDown
             | Predicate::MovesOpen
             | Predicate::Splitting
+            | Predicate::Merging
             | Predicate::LostVolume
             | Predicate::Draining
             | Predicate::DrainedByHand
@@ -492,8 +493,19 @@ fn balanced(view: &View<'_>) -> Verdict {
         return unobserved(view);
     };
     let state = &catalogue.rebalance;
-    if let Some(message) = catalogue.splits_message().filter(|_| state.moves_open == 0) {
-        return Verdict::no("Splitting", message);
+    if let Some(message) = catalogue.growth_message().filter(|_| state.moves_open == 0) {
+        let reason = if catalogue.is_merging() { "Merging" } else { "Splitting" };
+        return Verdict::no(reason, message);
+    }
+    if let planned @ 1.. = catalogue.growth.planned_partition_count
+        && state.balanced
+    {
+        let message = format!(
+            "every partition is where it should be; the {} partitions will be merged into {planned} once all members have been \
+             well for spec.config.mergeAfterS, by default ten minutes",
+            catalogue.partitions
+        );
+        return Verdict::yes("Balanced", message);
     }
     if state.balanced {
         return Verdict::yes("Balanced", "every partition is where it should be");

@@ -74,6 +74,7 @@ fn phase_of_wait(predicate: Predicate) -> &'static str {
         Predicate::MemberJoining => "JoinMember",
         Predicate::MovesOpen => "MovePartitions",
         Predicate::Splitting => "SplitPartitions",
+        Predicate::Merging => "MergePartitions",
         Predicate::Draining => "DrainMember",
         Predicate::PodsStopping => "StopPod",
         Predicate::ResizePending => "ResizePod",
@@ -224,8 +225,12 @@ fn blocked_by(view: &View<'_>) -> Option<BlockedBy> {
         });
     }
     let wait = view.plan.waits.as_ref()?;
-    // Open moves and splits are progress, not an obstacle, as long as they move.
-    (!matches!(wait.predicate, Predicate::MovesOpen | Predicate::Splitting)).then(|| blocked(wait))
+    // Open moves, splits and merges are progress, not an obstacle, as long as they move.
+    (!matches!(
+        wait.predicate,
+        Predicate::MovesOpen | Predicate::Splitting | Predicate::Merging
+    ))
+    .then(|| blocked(wait))
 }
 
 fn blocked(wait: &Wait) -> BlockedBy {

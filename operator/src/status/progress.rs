@@ -51,7 +51,7 @@ fn moves_and_splits(catalogue: &Catalogue) -> i32 {
         .rebalance
         .moves_open
         .saturating_add(catalogue.rebalance.moves_planned);
-    i32::try_from(moves.saturating_add(catalogue.splits_left())).unwrap_or(i32::MAX)
+    i32::try_from(moves.saturating_add(catalogue.partitions_to_change())).unwrap_or(i32::MAX)
 }
 
 /// Wanted slots with a member in such a state.

@@ -15,8 +15,9 @@ use kotoba_proto::v1::{GetStatusResponse, JoinClusterRequest, JoinClusterRespons
 use kotoba_proto::{ClusterError, KotobaCluster};
 use kotoba_simulator::Machine;
 use kotoba_state::ids::{GroupId, PartitionId, Timestamp};
-use kotoba_state::kv::{Command, digest};
+use kotoba_state::kv::{Command, digest, has_intents, unfinished};
 use kotoba_state::meta::FirstMember;
+use kotoba_state::store::Read;
 use tempfile::TempDir;
 use tonic::transport::Channel;
 
@@ -542,6 +543,21 @@ impl Cluster {
         for partition in partitions {
             until("equal replicas", || async { self.compare(partition) }).await;
         }
+    }
+
+    /// Waits until every transaction is resolved and forgotten, and all replicas that run have applied that.
+    pub async fn resolved(&self) {
+        let is_resolved = |view: &dyn Read| !has_intents(view).unwrap() && unfinished(view, 1).unwrap().is_empty();
+        until("resolved transactions", || async {
+            let members = self.hosts.values().filter_map(|host| host.process.running());
+            let mut replicas = members.flat_map(|member| member.partitions.all());
+            let open = replicas.find(|(_, local)| !is_resolved(&local.group.view().unwrap()));
+            open.map_or(Ok(()), |(partition, _)| {
+                Err(format!("partition {partition} has open ones"))
+            })
+        })
+        .await;
+        self.agree().await;
     }
 
     /// Checks that the replicas of a member have exactly the large values that their records refer to. Returns their number.

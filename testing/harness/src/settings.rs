@@ -38,7 +38,7 @@ pub struct Pace {
     pub checkpoint_age: Duration,
     /// This replaces the default of the product.
     pub history_retention: Option<Duration>,
-    /// A split takes one step for each permit.
+    /// A split or a merge takes one step for each permit.
     pub split_steps: Option<Arc<tokio::sync::Semaphore>>,
     pub highest_level: u32,
 }
@@ -84,6 +84,17 @@ impl Pace {
     pub fn with_imports(directory: &Path, prefixes: &[String]) -> Self {
         Pace {
             sources: Sources::new(Some(directory.to_owned()), prefixes).unwrap(),
+            ..Pace::default()
+        }
+    }
+
+    /// An automatic number of partitions falls once the members have been well for this long.
+    pub fn merging_after(calm: Duration) -> Self {
+        Pace {
+            membership: MembershipConfig {
+                merge_after: Some(calm),
+                ..MembershipConfig::default()
+            },
             ..Pace::default()
         }
     }

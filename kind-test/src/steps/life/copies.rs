@@ -91,15 +91,23 @@ pub async fn automatic_growth(trial: &mut Trial) -> Result<()> {
     expect_partitions(trial, 2).await?;
     resource.scale(5).await?;
     expect_copies(trial, 5, 3).await?;
-    expect_partitions(trial, 16).await?;
+    expect_partitions(trial, 8).await?;
 
     resource
         .edit(&json!({"spec": {"autoScale": null, "partitions": 24}}))
         .await?;
-    expect_stall(&resource, "PartitionsRefused", &["has 16", "can only double"]).await?;
+    expect_stall(
+        &resource,
+        "PartitionsRefused",
+        &["can only have 2 times a power of two"],
+    )
+    .await?;
     resource.edit(&json!({"spec": {"partitions": 32}})).await?;
     expect_copies(trial, 5, 3).await?;
     expect_partitions(trial, 32).await?;
+    resource.edit(&json!({"spec": {"partitions": 4}})).await?;
+    expect_copies(trial, 5, 3).await?;
+    expect_partitions(trial, 4).await?;
     finish(trial, writer).await
 }
 

@@ -44,9 +44,10 @@ pub struct CreateArgs {
     /// Read at this fixed rate in MiB per second, instead of slowing down for clients [default: as fast as they bear]
     #[arg(long, value_name = "MIB", value_parser = value_parser!(u32).range(1..), conflicts_with = "from_disk")]
     pub mib_per_s: Option<u32>,
-    /// Number of partitions to read at the same time; each takes up to 40 MiB of memory
-    #[arg(long, value_name = "N", default_value_t = 4, value_parser = value_parser!(u8).range(1..=64))]
-    pub parallel: u8,
+    /// Number of partitions to read at the same time; each takes up to 40 MiB of memory [default: 4 to 8, to read
+    /// from all leading members]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(1..=64))]
+    pub parallel: Option<u8>,
     /// Start a new backup instead of resuming an unfinished one
     #[arg(long)]
     pub anew: bool,

@@ -164,7 +164,7 @@ async fn create(args: &CreateArgs, client: &ClientArgs, host: &dyn Host, shown: 
         ));
     }
     let options = CreateOptions {
-        parallel: args.parallel.into(),
+        parallel: args.parallel.map(usize::from),
         bytes_per_s: args.mib_per_s.map(|rate| u64::from(rate) << 20),
         tag: args.tag.clone(),
         anew: args.anew,

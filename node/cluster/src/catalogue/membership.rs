@@ -11,6 +11,8 @@ pub struct MembershipConfig {
     pub failure_timeout: Duration,
     /// The replicas of a member that has failed for longer are placed elsewhere; none: never.
     pub replacement_after: Option<Duration>,
+    /// An automatic number of partitions falls only after the members have been well for this long; none: never.
+    pub merge_after: Option<Duration>,
     /// Leaders are moved to the members on which they belong.
     pub balance_leaders: bool,
     /// Whether the leaders stand on one member while every member holds everything. None keeps the cluster's own choice.
@@ -28,6 +30,7 @@ impl Default for MembershipConfig {
             failure_timeout: Duration::from_secs(15),
             // Longer than a machine takes to restart: copying everything costs more than waiting for it.
             replacement_after: Some(Duration::from_secs(600)),
+            merge_after: Some(Duration::from_secs(600)),
             balance_leaders: true,
             gather_leaders: None,
             upgrade_window: Some(Duration::from_secs(24 * 3_600)),

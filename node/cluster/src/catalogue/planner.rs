@@ -18,7 +18,7 @@ impl Planner {
     /// Returns what a rebalance would change beyond the moves under way.
     pub fn replacements(&self, catalogue: &Catalogue) -> Vec<Replacement> {
         match catalogue.settings {
-            Some(_) => catalogue.replacements(&self.place(catalogue.placement_input()).placement),
+            Some(_) => catalogue.replacements(&self.place(catalogue.proposed_placement_input()).placement),
             None => Vec::new(),
         }
     }
@@ -36,7 +36,7 @@ impl Planner {
             Command::PlanDepartures { now_ms } => (PlanKind::Departures, now_ms),
             _ => return command,
         };
-        let (planner, input) = (self.clone(), catalogue.placement_input());
+        let (planner, input) = (self.clone(), catalogue.proposed_placement_input());
         match tokio::task::spawn_blocking(move || planner.place(input)).await {
             Ok(wanted) => Command::Plan { kind, wanted, now_ms },
             // The runtime is shutting down.

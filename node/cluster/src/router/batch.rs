@@ -126,7 +126,7 @@ fn settled(response: kotoba_transaction::Response) -> Option<Result<Reply, CallE
     match of_response(response) {
         Attempt::Answered(reply) => Some(Ok(reply)),
         Attempt::Failed(failure) => Some(Err(failure.into())),
-        Attempt::Elsewhere(..) | Attempt::Unknown(_) | Attempt::Ended(_) => None,
+        Attempt::Elsewhere(..) | Attempt::Unknown(_) | Attempt::Ended(_) | Attempt::Frozen => None,
     }
 }
 

@@ -43,6 +43,8 @@ use crate::peers::relay::NoAnswer;
 const FIND_LEADER_FOR: Duration = Duration::from_secs(10);
 /// An isolated member waits this long for an answer. A leader that it can still reach gives one sooner.
 const PATIENCE_IN_ISOLATION: Duration = Duration::from_secs(1);
+/// The time between two requests to a frozen partition.
+const ASK_FROZEN_AFTER: Duration = Duration::from_millis(25);
 
 /// Finds and asks the leaders of partitions.
 pub struct Router {
@@ -69,8 +71,10 @@ enum Attempt {
     Elsewhere(Option<MemberId>, String),
     /// It may have been done.
     Unknown(String),
-    /// Nothing was done, because this partition has been split.
+    /// Nothing was done, because this partition has been split or merged.
     Ended(PartitionId),
+    /// Nothing was done, because the partition waits for the end of a merge.
+    Frozen,
     Failed(Failure),
 }
 
@@ -201,9 +205,17 @@ impl Router {
         match tokio::time::timeout_at(deadline, changed).await {
             Ok(Ok(_)) => Failure::Ended(parent).into(),
             Ok(Err(_)) | Err(_) => CallError::Unavailable(format!(
-                "partition {parent} has been split, and its halves do not serve yet"
+                "partition {parent} has been split or merged, and its successors do not serve yet"
             )),
         }
+    }
+
+    /// Waits until a frozen partition is worth asking again. That is at once if the layout loses it.
+    async fn wait_for_thaw(&self, partition: PartitionId) {
+        tracing::trace!(target: kotoba_transaction::PATHS, "requests to frozen partitions");
+        let mut catalogue = self.catalogue.watch();
+        let changed = catalogue.wait_for(|catalogue| catalogue.layout().has_ended(partition));
+        let _ = tokio::time::timeout(ASK_FROZEN_AFTER, changed).await;
     }
 
     fn search(&self, partition: PartitionId) -> LeaderSearch {
@@ -235,7 +247,9 @@ impl Partitions for Router {
         let deadline = Instant::now() + FIND_LEADER_FOR;
         let mut search = None;
         let mut last = String::new();
+        let mut is_frozen = false;
         while Instant::now() < deadline {
+            is_frozen = false;
             let mut candidates = self.candidates(partition);
             candidates.reverse();
             let mut asked = Vec::new();
@@ -252,6 +266,12 @@ impl Partitions for Router {
                         return Ok(reply);
                     }
                     Attempt::Ended(parent) => return Err(Box::pin(self.wait_for_children(parent, deadline)).await),
+                    Attempt::Frozen => {
+                        self.hint(partition, Some(member));
+                        Box::pin(self.wait_for_thaw(partition)).await;
+                        is_frozen = true;
+                        break;
+                    }
                     Attempt::Failed(failure) => return Err(failure.into()),
                     Attempt::Unknown(cause) if !again => return Err(CallError::Unknown(cause)),
                     Attempt::Unknown(cause) => last = cause,
@@ -269,7 +289,15 @@ impl Partitions for Router {
             if isolation.ends_waiting().await {
                 return Err(CallError::Unavailable(ISOLATED.to_owned()));
             }
-            search.get_or_insert_with(|| self.search(partition)).pause().await;
+            if !is_frozen {
+                search.get_or_insert_with(|| self.search(partition)).pause().await;
+            }
+        }
+        if is_frozen {
+            return Err(CallError::Unavailable(format!(
+                "partition {partition} waits for the end of a merge, for which another partition has no leader: see `kotoba \
+                 health`"
+            )));
         }
         Err(CallError::Unavailable(format!(
             "partition {partition} has no leader that answers: {last}"
@@ -305,7 +333,9 @@ impl Partitions for Router {
     async fn call_member(&self, member: MemberId, partition: PartitionId, request: Request) -> Option<Reply> {
         match self.attempt(member, partition, &request).await {
             Attempt::Answered(reply) => Some(reply),
-            Attempt::Elsewhere(..) | Attempt::Unknown(_) | Attempt::Ended(_) | Attempt::Failed(_) => None,
+            Attempt::Elsewhere(..) | Attempt::Unknown(_) | Attempt::Ended(_) | Attempt::Frozen | Attempt::Failed(_) => {
+                None
+            }
         }
     }
 
@@ -364,6 +394,7 @@ fn of_response(response: Response) -> Attempt {
         Ok(reply) => Attempt::Answered(reply),
         Err(Failure::NotLeader { leader }) => Attempt::Elsewhere(leader, "its replica does not lead".to_owned()),
         Err(Failure::Ended(parent)) => Attempt::Ended(parent),
+        Err(Failure::Frozen) => Attempt::Frozen,
         Err(Failure::Unknown) => Attempt::Unknown("the leader lost its leadership meanwhile".to_owned()),
         Err(
             failure @ (Failure::Busy(_)
@@ -399,6 +430,9 @@ fn may_be_done_twice(request: &Request) -> bool {
         | Request::ReadChanges { .. }
         | Request::ReadFloor
         | Request::Receive(_)
+        | Request::ReceiveFrom { .. }
+        | Request::Merge { .. }
+        | Request::AwaitPause { .. }
         | Request::Open(_)
         | Request::Lock(_)
         | Request::RenewLocks(_)

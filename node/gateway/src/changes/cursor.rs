@@ -5,7 +5,6 @@ use std::collections::VecDeque;
 use kotoba_graph::change::is_unchanged;
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::{Change, ChangePlace};
-use kotoba_transaction::routing::successors;
 use kotoba_transaction::{CallError, ReadError, Reply, Request};
 
 use super::{Stream, broken};
@@ -34,6 +33,24 @@ struct Source {
     page_bytes: usize,
 }
 
+impl Source {
+    /// Returns the place before which it has no further change.
+    fn head(&self) -> Option<&ChangePlace> {
+        let waiting = self.waiting.front().map(|change| &change.place);
+        waiting.or(self.next.as_ref())
+    }
+}
+
+fn sources_from(gateway: &Gateway, next: Option<ChangePlace>) -> Vec<Source> {
+    let source = |partition| Source {
+        partition,
+        waiting: VecDeque::new(),
+        next: next.clone(),
+        page_bytes: FIRST_PAGE_BYTES,
+    };
+    gateway.coordinator.partitions().all().into_iter().map(source).collect()
+}
+
 impl Cursor {
     pub async fn open(
         gateway: &Gateway,
@@ -52,16 +69,10 @@ impl Cursor {
                 format!("timestamp {issued} was never issued by this cluster, so the position is not one of its own");
             return Err(Failure::new(code::INVALID_POSITION, message));
         }
-        let source = |partition| Source {
-            partition,
-            waiting: VecDeque::new(),
-            next: Some(from.clone()).filter(|from| from.commit_ts <= snapshot),
-            page_bytes: FIRST_PAGE_BYTES,
-        };
         Ok(Cursor {
             stream,
             snapshot,
-            sources: gateway.coordinator.partitions().all().into_iter().map(source).collect(),
+            sources: sources_from(gateway, Some(from).filter(|from| from.commit_ts <= snapshot)),
             memory: gateway.admission.long_queries.charge(client, 0),
         })
     }
@@ -73,15 +84,8 @@ impl Cursor {
 
     /// Returns the next change, unless a partition has to be [asked](Self::fetch) first.
     pub fn pop(&mut self) -> Option<Change> {
-        fn head(source: &Source) -> Option<&ChangePlace> {
-            source
-                .waiting
-                .front()
-                .map(|change| &change.place)
-                .or(source.next.as_ref())
-        }
-        let open = self.sources.iter_mut().filter(|source| head(source).is_some());
-        open.min_by(|one, other| head(one).cmp(&head(other)))?
+        let open = self.sources.iter_mut().filter(|source| source.head().is_some());
+        open.min_by(|one, other| one.head().cmp(&other.head()))?
             .waiting
             .pop_front()
     }
@@ -102,22 +106,14 @@ impl Cursor {
             asked.push(source);
         }
         let replies = gateway.coordinator.partitions().call_all(requests).await;
-        let mut children = Vec::new();
+        let has_ended = |reply: &_| matches!(reply, Err(CallError::Failed(kotoba_transaction::Failure::Ended(_))));
+        if replies.iter().any(has_ended) {
+            // The child of a merge also has the changes that wait here for its other parents, so all pages are read again.
+            let next = self.sources.iter().filter_map(Source::head).min().cloned();
+            self.sources = sources_from(gateway, next);
+            return Ok(());
+        }
         for (source, reply) in asked.into_iter().zip(replies) {
-            if let Err(CallError::Failed(kotoba_transaction::Failure::Ended(parent))) = reply {
-                let (next, page_bytes) = (source.next.take(), source.page_bytes);
-                children.extend(
-                    successors(gateway.coordinator.partitions(), parent)
-                        .into_iter()
-                        .map(|partition| Source {
-                            partition,
-                            waiting: VecDeque::new(),
-                            next: next.clone(),
-                            page_bytes,
-                        }),
-                );
-                continue;
-            }
             let page = match reply.map_err(ReadError::from) {
                 Ok(Reply::Changes(Some(page))) => page,
                 Ok(Reply::Changes(None)) => {
@@ -135,7 +131,6 @@ impl Cursor {
             source.next = page.next;
             source.page_bytes = (source.page_bytes * 2).min(max_page_bytes);
         }
-        self.sources.extend(children);
         let waiting = self.sources.iter().flat_map(|source| &source.waiting);
         self.memory.resize(waiting.map(Change::size_bytes).sum());
         Ok(())

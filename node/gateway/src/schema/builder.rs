@@ -12,7 +12,7 @@ use kotoba_graph::id::Slot;
 use kotoba_graph::key::index::RULES;
 use kotoba_graph::schema::{Rule, Schema, State, Violation};
 use kotoba_state::kv::Op;
-use kotoba_state::meta::{Catalogue, ClusterSchema, DatabasePhase, LEVEL_OF_SCHEMA_HISTORY};
+use kotoba_state::meta::{Catalogue, ClusterSchema, DatabasePhase, LEVEL_OF_SCHEMA_HISTORY, LayoutVersion};
 use kotoba_transaction::{CommitError, Writes};
 use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
@@ -36,8 +36,8 @@ struct Building {
     /// When this member first saw each failed constraint.
     failed_since: BTreeMap<u32, Instant>,
     copied: Copied,
-    /// The revision of the schema and the number of partitions at which nothing was left to do.
-    settled: Option<(u64, usize)>,
+    /// The revision of the schema and the layout at which nothing was left to do.
+    settled: Option<(u64, LayoutVersion)>,
 }
 
 impl Gateway {
@@ -66,7 +66,7 @@ impl Gateway {
             for (number, row) in catalogue.databases.existing().take_while(|_| is_leader) {
                 let (building, seen) = (
                     all.entry(number).or_default(),
-                    (row.schema.revision, catalogue.partitions.len()),
+                    (row.schema.revision, catalogue.layout_version()),
                 );
                 if row.phase != DatabasePhase::Ready || row.schema.bytes.is_empty() || building.settled == Some(seen) {
                     continue;

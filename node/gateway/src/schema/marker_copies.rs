@@ -7,18 +7,19 @@ use kotoba_graph::key::index::marker;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::schema::{Rule, Schema};
 use kotoba_state::kv::Op;
-use kotoba_state::meta::LEVEL_OF_ONE_PARTITION;
+use kotoba_state::meta::{LEVEL_OF_ONE_PARTITION, LayoutVersion};
 use kotoba_transaction::{CommitError, MAX_TRANSACTION_BYTES, ReadFrom, Writes};
 
 use crate::Gateway;
 
-/// The version of the schema and the number of partitions for which all copies were last found or written.
+/// The version of the schema, its number of partitions, and the layout for which all copies were last found or written.
 #[derive(Default, PartialEq, Eq)]
-pub(super) struct Copied(u64, usize);
+pub(super) struct Copied(u64, usize, LayoutVersion);
 
 impl Gateway {
     pub(super) async fn copy_markers(&self, schema: &Schema, copied: &mut Copied) -> Result<(), CommitError> {
-        let due = Copied(schema.version, schema.serving_slots().len());
+        let layout = self.schemas.catalogue().layout_version();
+        let due = Copied(schema.version, schema.serving_slots().len(), layout);
         if due == *copied || schema.fenced < schema.version || self.schemas.level() < LEVEL_OF_ONE_PARTITION {
             return Ok(());
         }

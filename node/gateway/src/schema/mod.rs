@@ -17,7 +17,8 @@ use kotoba_graph::key::DatabaseId;
 use kotoba_graph::record::Format;
 use kotoba_graph::schema::{Refusal, Schema};
 use kotoba_state::meta::{
-    Answer, Catalogue, Command, DatabaseCommand, LEVEL_OF_LARGE_VALUES, LEVEL_OF_PACKED_LISTS, StoredSchema,
+    Answer, Catalogue, Command, DatabaseCommand, LEVEL_OF_LARGE_VALUES, LEVEL_OF_PACKED_LISTS, LayoutVersion,
+    StoredSchema,
 };
 use kotoba_state::placement::Layout;
 use kotoba_transaction::{Coordinator, ReadError};
@@ -48,7 +49,7 @@ pub struct Schemas {
 #[derive(Clone)]
 pub struct Decoded {
     pub revision: u64,
-    partition_count: usize,
+    layout_version: LayoutVersion,
     /// The catalogue has no bytes for a schema that was never changed.
     is_written: bool,
     pub newest: Arc<Schema>,
@@ -66,7 +67,7 @@ impl Schemas {
             first_slots,
             decoded: Mutex::new(Decoded {
                 revision: 0,
-                partition_count: 0,
+                layout_version: LayoutVersion::default(),
                 is_written: false,
                 newest: empty.clone(),
                 for_writers: empty,
@@ -139,7 +140,7 @@ impl Schemas {
         let catalogue = self.catalogue.get();
         let stored = self.stored_in(&catalogue).ok_or(ReadError::Dropped)?;
         let mut decoded = self.decoded.lock().unwrap_or_else(PoisonError::into_inner);
-        if decoded.revision < stored.revision || decoded.partition_count < catalogue.partitions.len() {
+        if decoded.revision < stored.revision || decoded.layout_version != catalogue.layout_version() {
             let newest = Schema::decode(&stored.bytes, &self.first_slots).map_err(|error| {
                 ReadError::Broken(format!("the definitions of the indexes cannot be read: {error}"))
             })?;
@@ -147,7 +148,7 @@ impl Schemas {
             *decoded = Decoded {
                 revision: stored.revision,
                 is_written: !stored.bytes.is_empty(),
-                partition_count: catalogue.partitions.len(),
+                layout_version: catalogue.layout_version(),
                 for_writers: Arc::new(newest.for_writers()),
                 newest: Arc::new(newest),
             };

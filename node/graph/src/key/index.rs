@@ -145,6 +145,12 @@ pub fn marker(slot: Slot, index: u32) -> Vec<u8> {
     [&slot.number().to_be_bytes()[..], &[SCHEMA, 0], &index.to_be_bytes()].concat()
 }
 
+/// Returns the bounds of the markers of all indexes in a slot. The upper bound is not included.
+pub fn marker_range(slot: u16) -> (Vec<u8>, Vec<u8>) {
+    let bound = |kind: u8| [&slot.to_be_bytes()[..], &[SCHEMA, kind]].concat();
+    (bound(0), bound(1))
+}
+
 pub fn fence(slot: u16, version: u64) -> Vec<u8> {
     [&slot.to_be_bytes()[..], &[SCHEMA, 1], &version.to_be_bytes()].concat()
 }

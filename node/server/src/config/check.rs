@@ -250,6 +250,9 @@ impl MembershipSettings {
                 None => default.replacement_after,
                 Some(after) => (!after.is_zero()).then_some(after),
             },
+            merge_after: seconds("membership.merge_after_s", self.merge_after_s)?
+                .or(default.merge_after)
+                .filter(|after| !after.is_zero()),
             balance_leaders: self.balance_leaders.unwrap_or(default.balance_leaders),
             gather_leaders: match self.leaders {
                 None | Some(LeaderPlacement::Unchanged) => None,

@@ -265,6 +265,15 @@ pub struct MembershipSettings {
         env = "KOTOBA_REPLACEMENT_AFTER_S"
     )]
     pub replacement_after_s: Option<u64>,
+    /// Time for which all members must be well, with no join, drain, move or upgrade, before an automatic number of
+    /// partitions falls, in seconds. 0 means never
+    #[arg(
+        id = "membership.merge_after_s",
+        long = "merge-after-s",
+        value_name = "SECONDS",
+        env = "KOTOBA_MERGE_AFTER_S"
+    )]
+    pub merge_after_s: Option<u64>,
     /// Move the leaders of the partitions to the members on which they belong. If false, they stay where they are elected
     #[arg(
         id = "membership.balance_leaders",
@@ -273,8 +282,8 @@ pub struct MembershipSettings {
         env = "KOTOBA_BALANCE_LEADERS"
     )]
     pub balance_leaders: Option<bool>,
-    /// Where the leaders stand while every member holds every partition: `gathered` on one member, or `spread` over all.
-    /// `unchanged` keeps the cluster's own choice, which is `gathered` if it was founded with 0.4.0 or later
+    /// Where the leaders stand while every member holds every partition, or there is only one: `gathered` on one member, or
+    /// `spread` over all. `unchanged` keeps the cluster's own choice, which is `gathered` if it was founded with 0.4.0 or later
     #[arg(
         id = "membership.leaders",
         long = "leaders",

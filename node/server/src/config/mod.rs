@@ -202,6 +202,7 @@ impl Config {
                 max_missed_heartbeats: Some(self.membership.max_missed_heartbeats),
                 failure_timeout_ms: millis(self.membership.failure_timeout),
                 replacement_after_s: Some(self.membership.replacement_after.map_or(0, |after| after.as_secs())),
+                merge_after_s: Some(self.membership.merge_after.map_or(0, |after| after.as_secs())),
                 balance_leaders: Some(self.membership.balance_leaders),
                 leaders: Some(match self.membership.gather_leaders {
                     None => file::LeaderPlacement::Unchanged,

@@ -172,14 +172,17 @@ fn of_redundancy(status: &GetStatusResponse) -> Option<String> {
 fn of_partition_count(status: &GetStatusResponse) -> Option<String> {
     let growth = status.growth.as_ref()?;
     if growth.lacks_disk_room {
-        return Some(format!("the partitions cannot be split: {}", growth.waiting_for));
+        return Some(format!(
+            "the number of partitions cannot change: {}",
+            growth.waiting_for
+        ));
     }
     let (count, members) = (growth.target_partition_count, staying_members(status));
     let copies = status.membership?.replication_factor as usize;
-    let partitions = if count == 1 { "partition" } else { "partitions" };
-    (!growth.is_automatic && members > copies && (count as usize) < members).then(|| {
+    // One partition is the choice for cheap writes, and for a spare member. The status explains the idle members.
+    (count > 1 && !growth.is_automatic && members > copies && (count as usize) < members).then(|| {
         format!(
-            "the cluster has {members} members and only {count} {partitions}, so some members lead none: run `kotoba scale \
+            "the cluster has {members} members and only {count} partitions, so some members lead none: run `kotoba scale \
              --partitions auto`, or set spec.autoScale on Kubernetes"
         )
     })

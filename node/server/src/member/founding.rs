@@ -12,10 +12,10 @@ use kotoba_cluster::peers::clients::client_at;
 use kotoba_cluster::peers::level::readable_level;
 use kotoba_proto::v1::AssignRequest;
 use kotoba_state::ids::{MemberId, ReplicaId};
-use kotoba_state::meta::driver::PARTITIONS_PER_MEMBER;
+use kotoba_state::meta::driver::partitions_for_members;
 use kotoba_state::meta::{
     Answer, Command, FirstMember, GrowthCommand, LEVEL_OF_BLOCKS, LEVEL_OF_CYPHER_25, LEVEL_OF_GATHERED_LEADERS,
-    LEVEL_OF_ONE_PARTITION, LEVEL_OF_SCALING, SAFE_REPLICATION_FACTOR, Scale,
+    LEVEL_OF_MERGES, LEVEL_OF_ONE_PARTITION, LEVEL_OF_SCALING, SAFE_REPLICATION_FACTOR, Scale,
 };
 use kotoba_state::placement::{Candidate, USUAL_PARTITIONS, choose_voters};
 use kotoba_tls::Connector;
@@ -190,11 +190,13 @@ fn plan(disk_id: &str, request: FoundingRequest, level: u32) -> Result<Plan, Fou
 /// While every member holds everything, more partitions would only add messages and log entries.
 fn first_partition_count(members: u32, copies: u32, level: u32) -> u32 {
     if members as usize >= LARGE_CLUSTER {
-        (PARTITIONS_PER_MEMBER * members)
+        partitions_for_members(members)
             .next_power_of_two()
             .max(PARTITIONS_LARGE)
     } else if members <= copies && level >= LEVEL_OF_ONE_PARTITION {
         1
+    } else if level >= LEVEL_OF_MERGES {
+        partitions_for_members(members).next_power_of_two()
     } else {
         USUAL_PARTITIONS
     }
@@ -292,6 +294,11 @@ async fn try_finish(running: &MemberRuntime, founding: &Founding, gathers_leader
     if founding.level >= LEVEL_OF_CYPHER_25 {
         let note = Command::NoteFoundingLevel(founding.level);
         let noted = running.meta_client.propose(&note, ASSIGN_TIMEOUT).await;
+        noted.map_err(|error| error.to_string())?;
+    }
+    if founding.level >= LEVEL_OF_MERGES && founding.is_count_automatic {
+        let as_one = Command::Grow(GrowthCommand::FoundAsOne);
+        let noted = running.meta_client.propose(&as_one, ASSIGN_TIMEOUT).await;
         noted.map_err(|error| error.to_string())?;
     }
     let answer = running.meta_client.propose(&founding.command, ASSIGN_TIMEOUT).await;

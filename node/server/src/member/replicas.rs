@@ -2,8 +2,8 @@
 //!
 //! The catalogue is the only source: a replica it names is started (created as an empty one where it is new), one it
 //! calls retiring is stopped, deleted and reported gone. A replica that the catalogue does not name any more is
-//! deleted too: it belongs to a partition that was split or to a cancelled split, or its report of being gone had arrived when
-//! this member crashed. A partition that was split stays on the disk until its halves are here.
+//! deleted too: it belongs to a partition that was split or merged, or to a cancelled attempt, or its report of being gone had
+//! arrived when this member crashed. A parent stays on the disk until its children are here.
 
 mod rebuild;
 
@@ -210,13 +210,12 @@ impl ReplicaReconciler {
         complete
     }
 
-    /// Returns whether a partition was split, and this member has yet to receive a part of it. Its own copy of that part is then
+    /// Returns whether a partition has ended, and this member has yet to receive a part of it. Its own copy of that part is then
     /// the only one on this disk.
     fn lacks_a_successor(&self, catalogue: &Catalogue, parent: PartitionId) -> bool {
         let layout = catalogue.layout();
-        let (first, last) = layout.slots_of(parent);
         let is_awaited = |child| catalogue.replica_on(child, self.me).is_some() && !self.has_opened(child);
-        layout.has_ended(parent) && layout.within(first, last).any(is_awaited)
+        layout.has_ended(parent) && layout.overlapping(parent).any(is_awaited)
     }
 
     fn has_opened(&self, child: PartitionId) -> bool {

@@ -108,9 +108,12 @@ pub struct MemberRuntime {
     pub zone_refusal: watch::Sender<Option<String>>,
     /// The position of a follower, as this member has last read it while it led the meta group.
     pub applied: watch::Sender<Option<kotoba_gateway::Applied>>,
+    pub copy_progress: super::regroupings::CopyProgress,
+    /// Whether the settings let an automatic number of partitions fall.
+    pub merges_automatically: bool,
     /// The leaders exist before the coordinator, and count into the same metric.
     shared_commits: Counter,
-    /// Counts the pages of splits and restores that the leaders on this member have received.
+    /// Counts the pages of splits, merges and restores that the leaders on this member have received.
     received_pages: Counter,
     gateway: OnceLock<Arc<Gateway>>,
 }
@@ -205,6 +208,8 @@ impl MemberRuntime {
             last_observed: watch::Sender::new(Instant::now()),
             zone_refusal: watch::Sender::new(None),
             applied: watch::Sender::new(None),
+            copy_progress: Default::default(),
+            merges_automatically: process.config.membership.merge_after.is_some(),
             shared_commits: Counter::default(),
             received_pages: Counter::default(),
             gateway: OnceLock::new(),
@@ -258,6 +263,7 @@ impl MemberRuntime {
             interval: config.timing.driver_interval,
             observed,
             leading_since: Instant::now(),
+            calm_since: Instant::now(),
             transfers: Mutex::default(),
         };
         tokio::spawn(driver.run(process.member_cancel.clone()));
@@ -277,8 +283,8 @@ impl MemberRuntime {
                 .clone()
                 .run_until_cancelled_owned(changes::drive(self.clone())),
         );
-        let splits = super::splits::run(self.clone(), config.split_steps.clone());
-        tokio::spawn(process.member_cancel.clone().run_until_cancelled_owned(splits));
+        let regroupings = super::regroupings::run(self.clone(), config.split_steps.clone());
+        tokio::spawn(process.member_cancel.clone().run_until_cancelled_owned(regroupings));
         let blocks = super::upgrade::write_blocks_when_allowed(self.clone());
         tokio::spawn(process.member_cancel.clone().run_until_cancelled_owned(blocks));
         tokio::spawn(removed::watch(self.clone(), process.clone()));

@@ -48,13 +48,13 @@ async fn ask_leader(running: &MemberRuntime) -> Option<GetStatusResponse> {
 /// What the leader of the meta group knows.
 pub fn from_leader(running: &MemberRuntime, observation: &Observation) -> GetStatusResponse {
     let (meta, catalogue) = (observation.meta_view(), running.catalogue.get());
-    // A split may have ended since the members were asked.
+    // A split or a merge may have ended since the members were asked.
     let observation = &observation.of_partitions_in(&catalogue);
     let leaders = leaders_of(observation);
     let mut status = GetStatusResponse {
         linearizable: true,
         upgrade: Some(super::upgrade::status(&catalogue, observation)),
-        growth: super::splits::status(&catalogue, Some(observation)),
+        growth: super::growth::status(running, &catalogue, Some(observation)),
         meta_membership_log_id: observation.meta.membership_log_id.clone(),
         ..build(running, &catalogue, &observation.partitions, Some(&meta), &leaders)
     };
@@ -133,7 +133,7 @@ fn build(
         restore: super::restore::status(catalogue),
         changes: super::change_status::changes(catalogue, running.clock.now_ms()),
         follow: super::change_status::follow(catalogue, *running.applied.borrow(), running.clock.now_ms()),
-        growth: super::splits::status(catalogue, None),
+        growth: super::growth::status(running, catalogue, None),
         scale: (catalogue.level >= LEVEL_OF_SCALING).then(|| ScaleStatus {
             is_replication_factor_automatic: catalogue.is_factor_automatic(),
         }),

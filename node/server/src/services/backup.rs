@@ -220,7 +220,8 @@ fn with_present_rules(recorded: &[u8], catalogue: &Catalogue) -> Result<Vec<u8>,
 /// No partition is split while a restore is open, so the number in the answer holds until its end.
 pub(super) async fn begin_restore(running: &MemberRuntime, command: Command) -> Result<BeginRestoreResponse, Status> {
     if let Err(refusal) = propose(running, command).await {
-        let is_passing = running.catalogue.get().is_doubling() && running.catalogue.get().restore.is_none();
+        let is_passing =
+            running.catalogue.get().is_partition_count_changing() && running.catalogue.get().restore.is_none();
         return Err(if is_passing {
             status(Kind::Transient, refusal.message())
         } else {
@@ -412,7 +413,8 @@ fn of_call(error: CallError) -> Status {
             | Failure::Locked
             | Failure::NotLeader { .. }
             | Failure::Unknown
-            | Failure::Ended(_),
+            | Failure::Ended(_)
+            | Failure::Frozen,
         ) => Kind::Transient,
     };
     status(kind, error.to_string())

@@ -369,6 +369,7 @@ impl PeerService for PeerEndpoint {
             window_left_ms: self.process.window_left().map(|left| left.as_millis() as u64),
             impairment: fitness.report(),
             unfit_ms: fitness.unfit_for().map(|time| time.as_millis() as u64),
+            copies: running.copy_progress.all(),
         }))
     }
 }

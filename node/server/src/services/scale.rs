@@ -6,7 +6,7 @@ use kotoba_proto::error::status;
 use kotoba_proto::v1::error_detail::Kind;
 use kotoba_proto::v1::{ScaleRequest, ScaleResponse, scale_request};
 use kotoba_state::ids::MemberId;
-use kotoba_state::meta::driver::{DiskUse, check_room_to_double};
+use kotoba_state::meta::driver::{DiskUse, check_room_for_count};
 use kotoba_state::meta::{Command, GrowthCommand, LEVEL_OF_SCALING, PartitionCount, ReplicationFactor};
 use tonic::Status;
 
@@ -32,16 +32,19 @@ pub(super) async fn change(running: &Arc<MemberRuntime>, request: ScaleRequest) 
                        finished: see `kotoba upgrade status`";
         return Err(status(Kind::Refused, message));
     }
-    if let Some(PartitionCount::Fixed(count)) = count {
-        check_count(running, count)
-            .await
-            .map_err(|reason| status(Kind::Refused, reason))?;
-    }
+    let growth = match count {
+        Some(count) => Some(
+            check_count(running, count)
+                .await
+                .map_err(|reason| status(Kind::Refused, reason))?,
+        ),
+        None => None,
+    };
     if let Some(replication_factor) = factor {
         leaving::propose(running, &Command::SetScale { replication_factor }).await?;
     }
-    if let Some(count) = count {
-        leaving::propose(running, &Command::Grow(GrowthCommand::SetCount(count))).await?;
+    if let Some(growth) = growth {
+        leaving::propose(running, &Command::Grow(growth)).await?;
     }
     let catalogue = super::backup::newest_catalogue(running).await?;
     Ok(ScaleResponse {
@@ -50,11 +53,18 @@ pub(super) async fn change(running: &Arc<MemberRuntime>, request: ScaleRequest) 
     })
 }
 
-async fn check_count(running: &Arc<MemberRuntime>, count: u32) -> Result<(), String> {
+/// Returns the command for a number that the cluster can reach, and for which its disks have room.
+async fn check_count(running: &Arc<MemberRuntime>, count: PartitionCount) -> Result<GrowthCommand, String> {
     let catalogue = running.catalogue.get();
-    catalogue.check_partition_count(count)?;
-    if count <= catalogue.target_partition_count() {
-        return Ok(());
+    let command = catalogue.command_for_count(count)?;
+    let PartitionCount::Fixed(count) = count else {
+        return Ok(command);
+    };
+    // A number between the present one and the target only asks for less copying.
+    let present = catalogue.partition_count();
+    let target = catalogue.target_partition_count();
+    if (present.min(target)..=present.max(target)).contains(&count) {
+        return Ok(command);
     }
     let members = crate::member::status::gather(running).await.members;
     // A member that has not answered has no figures.
@@ -67,5 +77,5 @@ async fn check_count(running: &Arc<MemberRuntime>, count: u32) -> Result<(), Str
         };
         (MemberId(member.id), disk)
     });
-    check_room_to_double(&catalogue, &disks.collect())
+    check_room_for_count(&catalogue, &disks.collect(), count).map(|()| command)
 }

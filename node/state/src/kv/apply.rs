@@ -11,7 +11,7 @@ use super::intents;
 use super::one_phase::commit_one_phase;
 use super::prepare::prepare;
 use super::purge::purge;
-use super::receive::{open, receive};
+use super::receive::{open, receive, receive_from};
 use super::records::forget;
 use super::split::{self, Queueing, SplitCommand, SplitState};
 use crate::machine::{CopyCheck, EntryPosition, StateMachine};
@@ -32,6 +32,7 @@ impl PartitionMachine {
         let is_of_split = matches!(command, Command::Split(_) | Command::NoteDigest);
         match (SplitState::load(store)?, command) {
             (Some(SplitState::Ended(_)), _) if !is_of_split => Ok(Answer::Ended),
+            (Some(SplitState::Frozen(_)), _) if !is_of_split => Ok(Answer::Frozen),
             // The children must get everything that the floors promise.
             (Some(SplitState::Sending(_)), Command::RecordFloor { .. }) => Ok(Answer::RecordFloor {
                 floor: record_floor(store)?,
@@ -98,6 +99,7 @@ impl PartitionMachine {
             Command::SetChanges(recording) => recording.begin(store).map(|()| Answer::ChangesSet),
             Command::Split(command) => split::apply(store, &command).map(Answer::Split),
             Command::Receive(page) => receive(store, &page).map(Answer::Received),
+            Command::ReceiveFrom { parent, page } => receive_from(store, parent, &page).map(Answer::Received),
             Command::Open(parent) => open(store, &parent).map(|()| Answer::Opened),
             Command::Batch(commands) => Self::run_batch(store, at, &commands),
             Command::Purge(command) => purge(store, &command),

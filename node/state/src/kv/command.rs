@@ -16,7 +16,7 @@ use super::receive::{Inheritance, Received, SplitPage};
 use super::span::Span;
 use super::split::{SplitAnswer, SplitCommand};
 use super::writes;
-use crate::ids::{MemberId, Timestamp};
+use crate::ids::{MemberId, PartitionId, Timestamp};
 
 /// Of commands, and of answers; a build that changes the shape of either writes another number.
 const FORMAT: u8 = 4;
@@ -243,7 +243,7 @@ pub enum Command {
     },
     /// Begins or ends the recording of changes. From format level 2 on.
     SetChanges(Recording),
-    /// A step of the parent in a split. This command and the next two exist from format level 2 on.
+    /// A step of a parent in a split or a merge. This command and the next two exist from format level 2 on.
     Split(SplitCommand),
     /// Gives a child a page of its parent.
     Receive(SplitPage),
@@ -253,6 +253,11 @@ pub enum Command {
     Batch(Vec<Bytes>),
     /// Removes some versions of a dropped database. From format level 4 on.
     Purge(Purge),
+    /// Gives the child of a merge a page of one of its parents. From format level 4 on.
+    ReceiveFrom {
+        parent: PartitionId,
+        page: SplitPage,
+    },
 }
 
 /// Why a transaction was refused; nothing was written.
@@ -333,7 +338,7 @@ pub enum Answer {
     Split(SplitAnswer),
     Received(Received),
     Opened,
-    /// The partition has been split, so nothing was done.
+    /// The partition has been split or merged, so nothing was done.
     Ended,
     /// One answer for each command of a batch.
     Batch(Vec<Answer>),
@@ -341,6 +346,8 @@ pub enum Answer {
         /// The slot at which the next command continues. It is none if no more can be removed now.
         resume: Option<u16>,
     },
+    /// The partition waits for the end of a merge, so nothing was done.
+    Frozen,
 }
 
 /// Bytes that are no command or answer of this build's format.

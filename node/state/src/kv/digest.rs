@@ -156,11 +156,16 @@ impl StateDigest {
     }
 
     pub(super) fn remove(&mut self, key: &[u8], version: &Version) {
-        let Some(hash) = hash(key, version) else {
-            return;
-        };
+        self.remove_sum(hash(key, version).unwrap_or_default());
+    }
+
+    pub fn remove_pair(&mut self, pair: &LivePair) {
+        self.remove_sum(hash_of_pair(pair));
+    }
+
+    fn remove_sum(&mut self, other: StateDigest) {
         let mut borrow = false;
-        for (limb, other) in self.0.iter_mut().zip(hash.0) {
+        for (limb, other) in self.0.iter_mut().zip(other.0) {
             let (rest, under) = limb.overflowing_sub(other);
             let (rest, under_borrow) = rest.overflowing_sub(u64::from(borrow));
             *limb = rest;

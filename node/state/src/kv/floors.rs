@@ -62,7 +62,7 @@ pub fn droppable(store: &dyn Read, to: Floors, max_versions: u32) -> Result<Drop
     })
 }
 
-/// Returns whether this partition is the parent of a split, or a child that is not open yet.
+/// Returns whether this partition is a parent in a split or a merge, or a child that is not open yet.
 pub(super) fn is_in_split(store: &dyn Read) -> Result<bool, StoreError> {
     let is_receiving = matches!(Reception::load(store)?, Some(Reception::At(_)));
     Ok(is_receiving || !matches!(SplitState::load(store)?, None | Some(SplitState::Cancelled(_))))

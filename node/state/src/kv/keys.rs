@@ -7,7 +7,7 @@ use super::command::TxnId;
 use super::ordered::{
     AFTER_ALL_TIMESTAMPS, newest_first_bytes, put_key, put_newest_first, take_key, take_newest_first,
 };
-use crate::ids::{MemberId, Timestamp};
+use crate::ids::{MemberId, PartitionId, Timestamp};
 use crate::store::StoreError;
 
 const SCALAR: u8 = 1;
@@ -36,6 +36,9 @@ pub(super) enum Scalar {
     Recording = 7,
     Split = 8,
     Reception = 9,
+    Round = 10,
+    /// Only [`reception_from`] uses it.
+    ReceptionOfParent = 11,
 }
 
 /// Bounds of a scan, `from` inclusive and `to` exclusive.
@@ -43,6 +46,18 @@ pub(super) type Bounds = (Vec<u8>, Vec<u8>);
 
 pub(super) fn scalar(which: Scalar) -> Vec<u8> {
     vec![SCALAR, which as u8]
+}
+
+/// Returns the place at which the child of a merge notes how far it is with one parent.
+pub(super) fn reception_from(parent: PartitionId) -> Vec<u8> {
+    [scalar(Scalar::ReceptionOfParent).as_slice(), &parent.0.to_be_bytes()].concat()
+}
+
+pub(super) fn receptions_from_parents() -> Bounds {
+    (
+        scalar(Scalar::ReceptionOfParent),
+        vec![SCALAR, Scalar::ReceptionOfParent as u8 + 1],
+    )
 }
 
 pub(super) fn version(key: &[u8], commit_ts: Timestamp) -> Vec<u8> {

@@ -57,7 +57,11 @@ pub use refresh::{RefreshOutcome, foreign_intents, refresh};
 pub use scan::{ScanLimits, ScanPage, scan_at, start_of_last};
 pub(crate) use span::after;
 pub use span::{ReadSet, SLOT_BYTES, Span, kind_of, kind_position, slot_end, slot_key, slot_of};
-pub use split::{Outgoing, SplitAnswer, SplitCommand, SplitState, has_ended, inheritance, is_in_queue, outgoing};
+pub use split::{
+    Closure, Outgoing, SplitAnswer, SplitCommand, SplitState, closure, inheritance, is_in_queue, merge_round, outgoing,
+    slot_at,
+};
+pub use versions::first_key_in;
 
 #[cfg(test)]
 mod tests;

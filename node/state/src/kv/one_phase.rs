@@ -6,7 +6,7 @@ use super::command::{CommitOnePhase, OnePhaseAnswer, Refusal};
 use super::conflict::{Before, Wanted, check};
 use super::floors::closed_ts;
 use super::records::{self, Record, State};
-use super::split::has_ended;
+use super::split::closure;
 use super::versions::{newest, write_versions};
 use crate::ids::Timestamp;
 use crate::store::{Read, StoreError, Write};
@@ -38,7 +38,7 @@ pub(super) fn commit_one_phase(
 /// Whether applying the command to this very state, in this term, would commit it: what a leader that has nothing else under
 /// way may promise before a majority has the entry.
 pub fn would_commit(view: &dyn Read, term: u64, command: &CommitOnePhase) -> Result<bool, StoreError> {
-    Ok(!has_ended(view)? && matches!(judge(view, term, command)?, Judgement::Commits(_)))
+    Ok(closure(view)?.is_none() && matches!(judge(view, term, command)?, Judgement::Commits(_)))
 }
 
 /// What becomes of a command, before anything is written.

@@ -1,4 +1,5 @@
-//! The parent's side of a split, which exists from format level 2. `docs/design/splits.md` describes the steps.
+//! The parent's side of a split or a merge. Splits exist from format level 2, and merges from level 4. `docs/design/splits.md`
+//! describes the steps.
 //!
 //! While a parent sends, its floors stand still, and every write of a version or of a transaction record is noted in a queue.
 //! The children get the versions, then the records, and then whatever the queue names. These three spaces follow each other in
@@ -14,7 +15,7 @@ use super::intents::has_intents;
 use super::keys::{self, Scalar};
 use super::receive::{Copied, Inheritance};
 use super::records;
-use super::span::after;
+use super::span::{after, slot_of};
 use crate::ids::PartitionId;
 use crate::ids::Timestamp;
 use crate::known_ranges::{KnownRange, RangeKind};
@@ -23,13 +24,23 @@ use crate::store::{Pairs, Read, StoreError, Write};
 /// One command deletes so many rows of the queue of a cancelled split.
 const ROWS_DELETED_AT_ONCE: usize = 4_096;
 
-/// The last split of a partition. An attempt is named by its lower child, whose id is larger in each later attempt.
+/// The last split or merge of a partition. An attempt is named by its first child, whose id is larger in each later attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SplitState {
     Sending(PartitionId),
     Cancelled(PartitionId),
     /// The children have everything, and the partition changes no more.
     Ended(PartitionId),
+    /// The child of a merge has everything, and the partition waits for the decision of the first parent. If that ends, this one
+    /// stays frozen until it is deleted.
+    Frozen(PartitionId),
+}
+
+/// Why a parent serves no request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Closure {
+    Ended,
+    Frozen,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,6 +53,28 @@ pub enum SplitCommand {
     },
     /// It has to be repeated until the answer says that the queue is empty.
     Cancel(PartitionId),
+    /// Begins a merge if necessary, and voids its earlier rounds. A parent that is frozen in one of those thaws.
+    ///
+    /// This and `Cancel` may be sent to another parent only after the first parent has logged them.
+    BeginRound {
+        attempt: PartitionId,
+        round: u64,
+    },
+    /// Freezes a parent other than the first, under the conditions of `End`. It does nothing in a round that is void.
+    Freeze {
+        attempt: PartitionId,
+        round: u64,
+        position: Key,
+    },
+    /// The commit point of a merge, in the log of the first parent. All others must have answered that they are frozen in this
+    /// round. It has the conditions of `End`, and does nothing in a round that is void.
+    EndRound {
+        attempt: PartitionId,
+        round: u64,
+        position: Key,
+        /// The first parent adopts these values of the others, so that a later leader can open the child without them.
+        others: Inheritance,
+    },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -73,8 +106,22 @@ impl SplitState {
     }
 }
 
-pub fn has_ended(store: &dyn Read) -> Result<bool, StoreError> {
-    Ok(matches!(SplitState::load(store)?, Some(SplitState::Ended(_))))
+/// Returns why a partition refuses requests, if it does.
+pub fn closure(store: &dyn Read) -> Result<Option<Closure>, StoreError> {
+    Ok(match SplitState::load(store)? {
+        Some(SplitState::Ended(_)) => Some(Closure::Ended),
+        Some(SplitState::Frozen(_)) => Some(Closure::Frozen),
+        Some(SplitState::Sending(_) | SplitState::Cancelled(_)) | None => None,
+    })
+}
+
+/// Returns the latest round of a merge that a parent has logged, or 0. The rounds of each attempt count from 1.
+pub fn merge_round(store: &dyn Read) -> Result<u64, StoreError> {
+    let Some(bytes) = store.get(&keys::scalar(Scalar::Round))? else {
+        return Ok(0);
+    };
+    let bytes = bytes.as_ref().try_into().map_err(|_| keys::damaged("round"))?;
+    Ok(u64::from_be_bytes(bytes))
 }
 
 /// A command of an earlier attempt changes nothing.
@@ -83,16 +130,49 @@ pub(super) fn apply(store: &mut dyn Write, command: &SplitCommand) -> Result<Spl
     let is_new = |attempt: PartitionId| match before {
         None => true,
         Some(SplitState::Cancelled(earlier)) => earlier < attempt,
-        Some(SplitState::Sending(_) | SplitState::Ended(_)) => false,
+        Some(SplitState::Sending(_) | SplitState::Ended(_) | SplitState::Frozen(_)) => false,
     };
     let is_sending = |attempt: PartitionId| before == Some(SplitState::Sending(attempt));
+    let is_open = |attempt: PartitionId| is_sending(attempt) || before == Some(SplitState::Frozen(attempt));
+    let logged_round = merge_round(store)?;
     let changed = match *command {
         SplitCommand::Begin(attempt) if is_new(attempt) => Some(SplitState::Sending(attempt)),
-        SplitCommand::Cancel(attempt) if is_new(attempt) || is_sending(attempt) => Some(SplitState::Cancelled(attempt)),
+        SplitCommand::Cancel(attempt) if is_new(attempt) || is_open(attempt) => {
+            if logged_round > 0 {
+                store.delete(&keys::scalar(Scalar::Round))?;
+            }
+            Some(SplitState::Cancelled(attempt))
+        }
         SplitCommand::End { attempt, ref position } if is_sending(attempt) && is_all_sent(store, position)? => {
             Some(SplitState::Ended(attempt))
         }
-        SplitCommand::Begin(_) | SplitCommand::Cancel(_) | SplitCommand::End { .. } => None,
+        SplitCommand::BeginRound { attempt, round } if is_new(attempt) || is_open(attempt) && round > logged_round => {
+            store.put(&keys::scalar(Scalar::Round), &round.to_be_bytes())?;
+            Some(SplitState::Sending(attempt))
+        }
+        SplitCommand::Freeze {
+            attempt,
+            round,
+            ref position,
+        } if is_open(attempt) && round >= logged_round && is_all_sent(store, position)? => {
+            store.put(&keys::scalar(Scalar::Round), &round.to_be_bytes())?;
+            Some(SplitState::Frozen(attempt))
+        }
+        SplitCommand::EndRound {
+            attempt,
+            round,
+            ref position,
+            ref others,
+        } if is_sending(attempt) && round == logged_round && is_all_sent(store, position)? => {
+            others.adopt(store)?;
+            Some(SplitState::Ended(attempt))
+        }
+        SplitCommand::Begin(_)
+        | SplitCommand::Cancel(_)
+        | SplitCommand::End { .. }
+        | SplitCommand::BeginRound { .. }
+        | SplitCommand::Freeze { .. }
+        | SplitCommand::EndRound { .. } => None,
     };
     changed.map(|state| state.save(store)).transpose()?;
     let state = changed.or(before);
@@ -112,6 +192,14 @@ fn is_all_sent(store: &dyn Read, position: &[u8]) -> Result<bool, StoreError> {
 /// Returns whether a child at this position has everything that was there when the split began.
 pub fn is_in_queue(position: &[u8]) -> bool {
     position >= keys::split_queue().0.as_slice()
+}
+
+/// Returns the slot of the key at which a child's position stands, unless the child has all versions.
+pub fn slot_at(position: &[u8]) -> Option<u16> {
+    if position >= keys::all_versions().1.as_slice() {
+        return None;
+    }
+    Some(keys::user_key_of(position).map_or(0, |key| slot_of(&key)))
 }
 
 fn queue_rows(store: &dyn Read, from: &[u8], count: usize) -> Result<Vec<Bytes>, StoreError> {

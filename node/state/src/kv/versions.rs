@@ -165,6 +165,13 @@ pub(super) fn newest(store: &dyn Read, key: &[u8]) -> Result<Option<Version>, St
     version_at(store, key, Timestamp(u64::MAX))
 }
 
+/// Returns the first key of a range that has any version.
+pub fn first_key_in(store: &dyn Read, from: &[u8], to: &[u8]) -> Result<Option<Key>, StoreError> {
+    let (from, to) = keys::versions_in(from, to);
+    let first = store.scan(&from, &to)?.next().transpose()?;
+    first.map(|(place, _)| Ok(keys::parse_version(&place)?.0)).transpose()
+}
+
 /// The commit timestamp of a transaction's version of a key; it lies above its start.
 pub(super) fn version_by(
     store: &dyn Read,

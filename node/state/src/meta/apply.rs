@@ -6,6 +6,7 @@ use super::catalogue::{
     Catalogue, Founding, Health, Leader, Member, MemberState, Partition, Replica, ReplicaRole, Settings,
 };
 use super::command::{Answer, Command, ElectedLeader, FirstMember, Proposed};
+use super::growth::GrowthCommand;
 use super::plan::PlanKind;
 use super::{events, moves, rows, timeline};
 use crate::ids::{GroupId, MemberId, PartitionId, ReplicaId};
@@ -45,7 +46,11 @@ pub(super) type Refusal = String;
 impl Catalogue {
     /// Applies a command. On a refusal the catalogue may be half changed: the caller drops it.
     pub(super) fn apply(&mut self, command: &Command) -> Result<Answer, Refusal> {
-        if self.settings.is_none() && !matches!(command, Command::Found { .. } | Command::NoteFoundingLevel(_)) {
+        let is_of_founding = matches!(
+            command,
+            Command::Found { .. } | Command::NoteFoundingLevel(_) | Command::Grow(GrowthCommand::FoundAsOne)
+        );
+        if self.settings.is_none() && !is_of_founding {
             return Err("the cluster is not founded yet".to_owned());
         }
         let answer = self.change(command)?;
@@ -190,10 +195,12 @@ impl Catalogue {
             replicas_each,
             settings.partition_count,
         );
-        for (partition, holders) in placement.0 {
+        let ids = self.take_first_partition_ids(settings.partition_count)?;
+        for (partition, holders) in ids.into_iter().zip(placement.0.into_values()) {
             self.add_partition(partition, holders);
         }
         self.settings = Some(settings);
+        self.derive_layout();
         Ok(Answer::Done)
     }
 

@@ -172,6 +172,7 @@ impl Catalogue {
         member.state = MemberState::Removed;
         member.drain = None;
         self.forget_everything_of(id);
+        self.consider_merges();
         Ok(Answer::Done)
     }
 

@@ -28,6 +28,7 @@ mod plan;
 mod projection_host;
 mod read_replicas;
 mod regions;
+mod regrouping;
 mod replay;
 mod restore;
 mod roles;
@@ -52,7 +53,7 @@ pub use databases::{
     check_database_name, normal_database_name,
 };
 pub use diverged::{Diverged, Evidence};
-pub use growth::{Growth, GrowthCommand, PartitionCount, Split};
+pub use growth::{Growth, GrowthCommand, LayoutVersion, PartitionCount};
 pub use holds::Hold;
 pub use issuers::{Claims, Issuer, IssuerChange, KeyMaterial, SigningKey, SigningKeys};
 pub use level::{
@@ -60,14 +61,15 @@ pub use level::{
     LEVEL_OF_BLOCKS, LEVEL_OF_CHANGES, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_CLAIMS, LEVEL_OF_CYPHER_25,
     LEVEL_OF_DATABASES, LEVEL_OF_FENCED_DROPS, LEVEL_OF_FETCHES, LEVEL_OF_FRAGMENTS, LEVEL_OF_GATHERED_LEADERS,
     LEVEL_OF_HOSTS, LEVEL_OF_IMPORTED_USERS, LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_LARGE_TRANSACTIONS,
-    LEVEL_OF_LARGE_VALUES, LEVEL_OF_LATCHED_KEYS, LEVEL_OF_LOCAL_READS, LEVEL_OF_LOCKS, LEVEL_OF_NAMED_TRANSFERS,
-    LEVEL_OF_ONE_PARTITION, LEVEL_OF_PACKED_LISTS, LEVEL_OF_PROJECTIONS, LEVEL_OF_PURGES, LEVEL_OF_REGIONS,
-    LEVEL_OF_SCALING, LEVEL_OF_SCHEMA_HISTORY, LEVEL_OF_SEARCH_OPTIONS, LEVEL_OF_SUBSTRINGS, LEVEL_OF_SUMMARIES,
-    LEVEL_OF_VECTORS, StoredSchema,
+    LEVEL_OF_LARGE_VALUES, LEVEL_OF_LATCHED_KEYS, LEVEL_OF_LOCAL_READS, LEVEL_OF_LOCKS, LEVEL_OF_MERGES,
+    LEVEL_OF_NAMED_TRANSFERS, LEVEL_OF_ONE_PARTITION, LEVEL_OF_PACKED_LISTS, LEVEL_OF_PROJECTIONS, LEVEL_OF_PURGES,
+    LEVEL_OF_REGIONS, LEVEL_OF_SCALING, LEVEL_OF_SCHEMA_HISTORY, LEVEL_OF_SEARCH_OPTIONS, LEVEL_OF_SUBSTRINGS,
+    LEVEL_OF_SUMMARIES, LEVEL_OF_VECTORS, StoredSchema,
 };
 pub use plan::{PlacementInput, PlanKind, WantedPlacement};
 pub use projection_host::ProjectionHost;
 pub use regions::{check_region_name, region_of_zone};
+pub use regrouping::{MAX_RELATIVES, Regrouping};
 pub use replay::{Replay, ReplayState, SEQUENCE_GAP};
 pub use restore::{FIRST_LOAD, Restore, RestorePhase, RestoredBackup};
 pub use roles::{

@@ -122,8 +122,8 @@ fn begin(catalogue: &mut Catalogue, mut row: Move) -> Result<Answer, Refusal> {
     if catalogue.move_under_way(row.partition).is_some() {
         return Err(format!("partition {} has a move under way", row.partition));
     }
-    if catalogue.is_splitting(row.partition) {
-        return Err(format!("partition {} is being split", row.partition));
+    if catalogue.is_regrouping(row.partition) {
+        return Err(format!("partition {} is being split or merged", row.partition));
     }
     let under_way = catalogue
         .moves

@@ -7,9 +7,10 @@ use serde::{Deserialize, Serialize};
 use super::apply::Refusal;
 use super::catalogue::Catalogue;
 use super::command::Answer;
+use super::level::LEVEL_OF_MERGES;
 use super::{departures, moves};
 use crate::ids::{MemberId, PartitionId};
-use crate::placement::{self, Candidate, Hosts, Placement};
+use crate::placement::{self, Candidate, Hosts, Placement, Tolerance, USUAL_PARTITIONS};
 
 /// Everything that the wanted placement depends on.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,6 +21,7 @@ pub struct PlacementInput {
     replication_factor: u32,
     /// These are in the order of their slots.
     partitions: Vec<PartitionId>,
+    tolerance: Tolerance,
 }
 
 /// A placement, with the members and the factor for which it was computed.
@@ -48,7 +50,7 @@ impl PlacementInput {
         let current = positions.filter_map(|(position, id)| Some((position, self.current.0.get(id)?.clone())));
         let count = self.partitions.len() as u32;
         let current = Placement(current.collect());
-        let placed = placement::place_on_hosts(&self.candidates, &self.hosts, &current, factor, count);
+        let placed = placement::place_on_hosts(&self.candidates, &self.hosts, &current, factor, count, self.tolerance);
         WantedPlacement {
             placement: Placement(self.partitions.iter().copied().zip(placed.0.into_values()).collect()),
             candidates: self.candidates.iter().map(|candidate| candidate.id).collect(),
@@ -65,7 +67,17 @@ impl Catalogue {
             current: self.placement(),
             replication_factor: self.replication_factor(),
             partitions: self.settings.as_ref().map_or(Vec::new(), |_| self.layout().all()),
+            tolerance: Tolerance::Tenth,
         }
+    }
+
+    /// Returns the input for the proposer of a plan, which spreads few partitions as evenly as possible.
+    pub fn proposed_placement_input(&self) -> PlacementInput {
+        let mut input = self.placement_input();
+        if self.level >= LEVEL_OF_MERGES && self.partitions.len() < USUAL_PARTITIONS as usize {
+            input.tolerance = Tolerance::Rounding;
+        }
+        input
     }
 
     /// Plans moves towards a placement, unless the members or the factor have changed since it was computed.
@@ -77,7 +89,7 @@ impl Catalogue {
             );
         }
         if !wanted.placement.0.keys().eq(self.partitions.keys()) {
-            return Err("a partition was split while the moves were planned: try again".to_owned());
+            return Err("a partition was split or merged while the moves were planned: try again".to_owned());
         }
         if let Some(growth) = self.growth.as_mut().filter(|_| kind == PlanKind::Rebalance) {
             growth.is_rebalance_due = false;

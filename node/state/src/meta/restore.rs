@@ -107,9 +107,10 @@ impl Catalogue {
                     .to_owned(),
             );
         }
-        if self.is_doubling() {
+        if self.is_partition_count_changing() {
             return Err(
-                "the partitions are being split: try again when `kotoba status` shows no more splits".to_owned(),
+                "the partitions are being split or merged: try again when `kotoba status` shows that this has ended"
+                    .to_owned(),
             );
         }
         let counters = &mut self.counters;

@@ -9,6 +9,7 @@ use serde::de::DeserializeOwned;
 use super::catalogue::Catalogue;
 use super::command::{decode, encode};
 use super::databases::Databases;
+use super::growth::Growth;
 use crate::ids::MemberId;
 use crate::store::{Read, StoreError, Write};
 
@@ -30,6 +31,7 @@ const CHANGES: &[u8] = b"j";
 const REPLAY: &[u8] = b"k";
 const READ_ONLY: &[u8] = b"x";
 const GROWTH: &[u8] = b"y";
+const GROWTH_OF_LEVEL_4: &[u8] = b"Y";
 const GATHERS_LEADERS: &[u8] = b"z";
 /// All lower-case letters are taken, some of them by the events and the timeline.
 const HAS_BLOCKS: &[u8] = b"B";
@@ -62,7 +64,7 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
         changes: single(view, CHANGES)?.unwrap_or_default(),
         replay: single(view, REPLAY)?,
         read_only_since: single(view, READ_ONLY)?,
-        growth: single(view, GROWTH)?,
+        growth: Growth::from_rows(single(view, GROWTH)?, single(view, GROWTH_OF_LEVEL_4)?),
         gathers_leaders: single(view, GATHERS_LEADERS)?.unwrap_or_default(),
         founding_level: single(view, FOUNDING_LEVEL)?.unwrap_or_default(),
         has_blocks: single(view, HAS_BLOCKS)?.unwrap_or_default(),
@@ -156,7 +158,11 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
     save_single(store, REPLAY, &before.replay, &after.replay)?;
     save_single(store, READ_ONLY, &before.read_only_since, &after.read_only_since)?;
     save_single(store, RESTORE, &before.restore, &after.restore)?;
-    save_single(store, GROWTH, &before.growth, &after.growth)?;
+    if before.growth != after.growth {
+        let [before, after] = [before, after].map(|catalogue| Growth::to_rows(catalogue.growth.as_ref()));
+        save_single(store, GROWTH, &before.0, &after.0)?;
+        save_single(store, GROWTH_OF_LEVEL_4, &before.1, &after.1)?;
+    }
     save_single(store, PROJECTION_HOST, &before.projection_host, &after.projection_host)?;
     save_single(store, SCALE, &before.scale, &after.scale)?;
     save_all(store, MEMBERS, &before.members, &after.members, |id| id.0)?;

@@ -7,6 +7,7 @@ mod drain;
 mod events;
 mod growth;
 mod leaders;
+mod merges;
 mod meta_group;
 mod moves;
 mod read_replicas;

@@ -1,25 +1,31 @@
 //! The partitions that serve, and their slots.
 //!
-//! The slots of a partition never change. A split ends the *parent*, and two *children* with new ids take its place. The
-//! slots follow from the id and from the number of partitions at the founding, so they are also known for a partition that
+//! The slots of a partition never change. A split or a merge ends its *parents*, and *children* with larger ids take their
+//! place. The slots follow from the id and from the number of founding partitions, so they are also known for a partition that
 //! has ended or has not been opened yet.
+//!
+//! The halves of the founding partitions, their halves and so on form a tree. A *generation* is one level of that tree, and is
+//! named by the number of its partitions. An id is a place in the tree plus a multiple of 10,000, which is its *series*.
 
 use std::sync::Arc;
 
+use super::MAX_PARTITIONS;
 use super::slots::{SLOTS, USUAL_PARTITIONS, partition_of_slot, slots_of};
 use crate::ids::PartitionId;
 
-/// The children of a cancelled split never come back, so each cancellation moves all later ids up by this much.
-const IDS_PER_CANCELLATION: u32 = 10_000;
+/// The tree has fewer places than this.
+const IDS_PER_SERIES: u32 = 10_000;
 
-/// One state of the partitions of a cluster. Later states only divide partitions further.
+/// One state of the partitions of a cluster. In later states, the id of the partition of a slot is never smaller.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Layout {
     founding_count: u32,
-    /// The partitions in the order of their slots. It is none before the first split.
+    /// The partitions in the order of their slots. It is none while the founding partitions serve.
     after_splits: Option<Arc<[PartitionId]>>,
     /// Tells that some partition may end soon.
-    pub is_splitting: bool,
+    pub is_regrouping: bool,
+    /// The child of the merge that is under way.
+    pub merging_into: Option<PartitionId>,
 }
 
 impl Layout {
@@ -27,14 +33,15 @@ impl Layout {
         Layout {
             founding_count,
             after_splits: None,
-            is_splitting: false,
+            is_regrouping: false,
+            merging_into: None,
         }
     }
 
     /// The partitions must cover every slot once.
     pub fn of(founding_count: u32, partitions: impl IntoIterator<Item = PartitionId>) -> Self {
         let (mut layout, mut partitions) = (Layout::founded(founding_count), Vec::from_iter(partitions));
-        if partitions.len() != founding_count as usize {
+        if partitions.iter().any(|partition| partition.0 >= founding_count) {
             partitions.sort_by_key(|partition| layout.slots_of(*partition));
             layout.after_splits = Some(partitions.into());
         }
@@ -46,8 +53,9 @@ impl Layout {
         Layout::founded(self.founding_count)
     }
 
+    /// Returns whether the slots of some founding partition lie in several partitions.
     pub fn has_split(&self) -> bool {
-        self.after_splits.is_some()
+        self.count() > self.founding_count
     }
 
     pub fn count(&self) -> u32 {
@@ -63,6 +71,12 @@ impl Layout {
     /// Returns the partitions that have any of these slots, in the order of their slots.
     pub fn within(&self, first: u16, last: u16) -> impl Iterator<Item = PartitionId> {
         (self.position_of(first)..=self.position_of(last)).map(|position| self.at(position))
+    }
+
+    /// Returns the serving partitions that have any slot of this one, in the order of their slots.
+    pub fn overlapping(&self, partition: PartitionId) -> impl Iterator<Item = PartitionId> {
+        let (first, last) = self.slots_of(partition);
+        self.within(first, last)
     }
 
     /// A number that is too large for a slot would be a bug, which must not stop the process. It counts as the last slot.
@@ -99,25 +113,31 @@ impl Layout {
         starts.map(move |start| (start, last.min(start + length - 1)))
     }
 
-    /// Returns whether smaller partitions serve in the place of this one.
+    /// Returns whether later partitions serve in the place of this one.
     pub fn has_ended(&self, partition: PartitionId) -> bool {
-        let serving = self.partition_of(self.slots_of(partition).0);
-        self.generation_count(serving) > self.generation_count(partition)
+        self.partition_of(self.slots_of(partition).0) > partition
     }
 
-    /// Returns the ids of the lower and the upper half of a partition, unless the ids are used up.
-    pub fn children(&self, parent: PartitionId, cancellations: u32) -> Option<[PartitionId; 2]> {
-        let (position, count) = self.place_in_generation(parent);
-        let lower = 2 * count - self.founding_count + 2 * position;
-        let upper = cancellations
-            .checked_mul(IDS_PER_CANCELLATION)?
-            .checked_add(lower + 1)?;
-        Some([PartitionId(upper - 1), PartitionId(upper)])
+    /// Returns the numbers of partitions that a cluster can have, in ascending order.
+    pub fn generations(&self) -> impl Iterator<Item = u32> + use<> {
+        let counts = std::iter::successors(Some(self.founding_count), |count| Some(2 * count));
+        counts.take_while(|count| (1..=MAX_PARTITIONS).contains(count))
+    }
+
+    /// Returns the ids that the partitions of a generation have in a series, as far as they share slots with this partition.
+    ///
+    /// These are its parts in a later generation, or its one ancestor in an earlier one. It is none if the ids are used up.
+    pub fn relatives(&self, partition: PartitionId, generation: u32, series: u32) -> Option<Vec<PartitionId>> {
+        let (position, count) = self.place_in_generation(partition);
+        let first = generation - self.founding_count + position * generation / count;
+        let first = series.checked_mul(IDS_PER_SERIES)?.checked_add(first)?;
+        let end = first.checked_add((generation / count).max(1))?;
+        Some((first..end).map(PartitionId).collect())
     }
 
     /// The ids count through the founding partitions, then through all their children, and so on.
     fn place_in_generation(&self, partition: PartitionId) -> (u32, u32) {
-        let (mut position, mut count) = (partition.0 % IDS_PER_CANCELLATION, self.founding_count);
+        let (mut position, mut count) = (partition.0 % IDS_PER_SERIES, self.founding_count);
         while position >= count {
             (position, count) = (position - count, 2 * count);
         }
@@ -145,34 +165,37 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::placement::MAX_PARTITIONS;
 
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(32))]
 
         #[test]
-        fn children_fit_into_their_parent_and_never_take_an_old_id(
+        fn children_have_the_slots_of_their_parents_and_never_take_an_old_id(
             founding_count in 1u32..=100,
-            splits in prop::collection::vec((0..SLOTS, 0u32..2), 1..40),
+            changes in prop::collection::vec((0..SLOTS, 0usize..11, 0u32..2), 1..40),
         ) {
             let mut layout = Layout::founded(founding_count);
-            let (mut used, mut cancellations) = (BTreeSet::from_iter(layout.all()), 0);
-            for (slot, more) in splits {
-                let parent = layout.partition_of(slot);
-                if 2 * layout.generation_count(parent) > MAX_PARTITIONS {
+            let generations = Vec::from_iter(layout.generations());
+            let mut used = BTreeSet::from_iter(layout.all());
+            let mut series = 0;
+            for (slot, choice, cancellations) in changes {
+                let partition = layout.partition_of(slot);
+                let generation = generations[choice % generations.len()];
+                if generation == layout.generation_count(partition) {
                     continue;
                 }
-                cancellations += more;
-                let children = layout.children(parent, cancellations).unwrap();
+                series += cancellations + u32::from(generation < layout.generation_count(partition));
+                let children = layout.relatives(partition, generation, series).unwrap();
                 prop_assert!(children.iter().all(|child| used.insert(*child) && !layout.has_ended(*child)));
-                let [lower, upper] = children.map(|child| layout.slots_of(child));
-                prop_assert_eq!((lower.0, upper.1), layout.slots_of(parent));
-                prop_assert_eq!(lower.1 + 1, upper.0);
+                let parents = Vec::from_iter(layout.overlapping(children[0]));
+                let bounds = |all: &[PartitionId]| (layout.slots_of(all[0]).0, layout.slots_of(all[all.len() - 1]).1);
+                let (first, last) = bounds(&children);
+                prop_assert_eq!((first, last), bounds(&parents));
 
-                let others = layout.all().into_iter().filter(|other| *other != parent);
-                layout = Layout::of(founding_count, others.chain(children));
-                prop_assert!(layout.has_ended(parent));
-                prop_assert_eq!(Vec::from_iter(layout.within(lower.0, upper.1)), children);
+                let others = layout.all().into_iter().filter(|other| !parents.contains(other));
+                layout = Layout::of(founding_count, others.chain(children.clone()));
+                prop_assert!(parents.iter().all(|parent| layout.has_ended(*parent)));
+                prop_assert_eq!(Vec::from_iter(layout.within(first, last)), children);
             }
             for slot in 0..SLOTS {
                 let (first, last) = layout.slots_of(layout.partition_of(slot));

@@ -25,6 +25,7 @@ pub use layout::Layout;
 pub use place::{Hosts, place, place_on_hosts};
 pub use ring::{Ring, VIRTUAL_NODES};
 use serde::{Deserialize, Serialize};
+pub use shares::Tolerance;
 pub use slots::{SLOTS, USUAL_PARTITIONS, partition_of_slot, slots_of};
 pub use stats::DistributionStats;
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::assignment::{self, Problem};
-use super::{Candidate, Placement, Ring, shares};
+use super::{Candidate, Placement, Ring, Tolerance, shares};
 use crate::ids::{MemberId, PartitionId};
 
 /// Places `replication_factor` replicas of each partition, or as many as there are members.
@@ -23,7 +23,14 @@ pub fn place(
     replication_factor: usize,
     partition_count: u32,
 ) -> Placement {
-    place_on_hosts(candidates, &Hosts::new(), previous, replication_factor, partition_count)
+    place_on_hosts(
+        candidates,
+        &Hosts::new(),
+        previous,
+        replication_factor,
+        partition_count,
+        Tolerance::Tenth,
+    )
 }
 
 /// The name of the machine on which each member runs, as far as it is known.
@@ -38,6 +45,7 @@ pub fn place_on_hosts(
     previous: &Placement,
     replication_factor: usize,
     partition_count: u32,
+    tolerance: Tolerance,
 ) -> Placement {
     let members: BTreeMap<MemberId, &str> = candidates
         .iter()
@@ -45,7 +53,7 @@ pub fn place_on_hosts(
         .collect();
     let partitions: Vec<PartitionId> = (0..partition_count).map(PartitionId).collect();
     let replicas_each = replication_factor.min(members.len());
-    let problem = problem(&members, hosts, &partitions, previous, replicas_each);
+    let problem = problem(&members, hosts, &partitions, previous, replicas_each, tolerance);
     let ids: Vec<MemberId> = members.into_keys().collect();
     let of_positions = |chosen: BTreeSet<usize>| chosen.into_iter().map(|at| ids[at]).collect();
     let chosen = assignment::solve(&problem).into_iter().map(of_positions);
@@ -58,13 +66,14 @@ fn problem(
     partitions: &[PartitionId],
     previous: &Placement,
     replicas_each: usize,
+    tolerance: Tolerance,
 ) -> Problem {
     let mut inside: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
     for (at, zone) in members.values().enumerate() {
         inside.entry(zone).or_default().push(at);
     }
     let sizes = inside.iter().map(|(zone, inside)| (*zone, inside.len())).collect();
-    let windows = shares::windows(&sizes, replicas_each, partitions.len());
+    let windows = shares::windows(&sizes, replicas_each, partitions.len(), tolerance);
     let zones: Vec<&str> = inside.keys().copied().collect();
     let position = |zone: &str| zones.binary_search(&zone).expect("the zone of a member");
     Problem {

@@ -7,10 +7,18 @@ use std::collections::BTreeMap;
 /// A load between these two is left alone: evening it out would cost moves and gain little.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Window {
-    /// Nine tenths of the fair load, rounded down.
     pub least: usize,
-    /// Eleven tenths of the fair load, rounded up; of the mean load where zones do not force more.
+    /// It is taken from the mean load, unless the zones force more.
     pub most: usize,
+}
+
+/// How far the load of a member may be from its fair share.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tolerance {
+    /// Commands that compute a placement while they are applied must keep this tolerance.
+    Tenth,
+    /// The load is the fair share, rounded up or down. With few partitions, a tenth that is rounded outwards would allow a third.
+    Rounding,
 }
 
 /// The window of each zone's members, from the number of members of each zone.
@@ -18,6 +26,7 @@ pub(super) fn windows(
     sizes: &BTreeMap<&str, usize>,
     replicas_each: usize,
     partitions: usize,
+    tolerance: Tolerance,
 ) -> BTreeMap<String, Window> {
     let members: usize = sizes.values().sum();
     let most_by_mean = (partitions * replicas_each * 11).div_ceil(members.max(1) * 10);
@@ -26,9 +35,15 @@ pub(super) fn windows(
         .map(|(zone, total)| {
             let size = sizes[zone];
             let most_by_share = (total * 11).div_ceil(size * 10);
-            let window = Window {
-                least: total * 9 / (size * 10),
-                most: most_by_share.min(most_by_mean).max(total.div_ceil(size)),
+            let window = match tolerance {
+                Tolerance::Tenth => Window {
+                    least: total * 9 / (size * 10),
+                    most: most_by_share.min(most_by_mean).max(total.div_ceil(size)),
+                },
+                Tolerance::Rounding => Window {
+                    least: total / size,
+                    most: total.div_ceil(size),
+                },
             };
             (zone.to_owned(), window)
         })
@@ -72,7 +87,7 @@ mod tests {
 
     fn bounds(sizes: &[(&'static str, usize)], replicas_each: usize, partitions: usize) -> Vec<(usize, usize)> {
         let sizes = sizes.iter().copied().collect();
-        windows(&sizes, replicas_each, partitions)
+        windows(&sizes, replicas_each, partitions, Tolerance::Tenth)
             .values()
             .map(|window| (window.least, window.most))
             .collect()

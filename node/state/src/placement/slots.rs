@@ -7,7 +7,7 @@ use crate::ids::PartitionId;
 /// Number of hash slots, for ever; the first two bytes of a key are its slot.
 pub const SLOTS: u16 = 4096;
 
-/// Limits that apply to each partition are chosen for this many. A cluster of four to eight members starts with them.
+/// Limits that apply to each partition are chosen for this many.
 pub const USUAL_PARTITIONS: u32 = 16;
 
 /// The partition that a slot belongs to.

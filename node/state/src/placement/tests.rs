@@ -59,7 +59,7 @@ proptest! {
         let names = places.iter().map(|(zone, host)| format!("{zone}-{host}"));
         let hosts: Hosts = candidates.iter().map(|candidate| candidate.id).zip(names).collect();
         let by_zones = place(&candidates, &Placement::default(), factor, count);
-        let placement = place_on_hosts(&candidates, &hosts, &by_zones, factor, count);
+        let placement = place_on_hosts(&candidates, &hosts, &by_zones, factor, count, Tolerance::Tenth);
         for (replicas, before) in placement.0.values().zip(by_zones.0.values()) {
             prop_assert_eq!(replicas.len(), before.len());
             prop_assert_eq!(zones_of(&candidates, replicas).len(), zones_of(&candidates, before).len());
@@ -70,7 +70,7 @@ proptest! {
                 prop_assert!(in_zone.all(|other| copies_beside(other) + 1 >= copies_beside(holder)));
             }
         }
-        prop_assert_eq!(&place_on_hosts(&candidates, &hosts, &placement, factor, count), &placement);
+        prop_assert_eq!(&place_on_hosts(&candidates, &hosts, &placement, factor, count, Tolerance::Tenth), &placement);
     }
 
     #[test]

@@ -67,9 +67,7 @@ async fn wait_for_lean_records(cluster: &Cluster) {
 
 /// Returns the number of large values in one copy of the graph.
 async fn stored_values(cluster: &Cluster) -> usize {
-    // A read of all nodes waits for the intents of the last commit.
-    graph(&cluster.client(), None).await;
-    cluster.agree().await;
+    cluster.resolved().await;
     let members = cluster.numbers();
     let in_all_copies: usize = members.iter().map(|member| cluster.check_large_values(*member)).sum();
     in_all_copies / members.len().min(3)

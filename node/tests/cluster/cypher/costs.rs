@@ -71,6 +71,7 @@ async fn cost_of(
         spawn_blocking(move || Bolt::connect(server))
     };
     let connections = join_all((0..clients).map(connect)).await;
+    cluster.resolved().await;
     let before = totals(cluster);
     let running = connections.into_iter().enumerate().map(|(client, bolt)| {
         let mut bolt = bolt.unwrap();

@@ -9,7 +9,7 @@ use kotoba_harness::bolt::{Bolt, COMMIT, PULL, RUN, last_word, map};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::command::{health_says, outcome_of};
 use kotoba_harness::settings::Pace;
-use kotoba_harness::simulation::simulate;
+use kotoba_harness::simulation::{simulate, simulate_each};
 use kotoba_harness::wait::run;
 use kotoba_harness::writer::Writer;
 
@@ -46,7 +46,7 @@ async fn filled(members: u64, partitions: u32) -> (Cluster, Bolt) {
 }
 
 #[test]
-fn indexes_searches_and_the_past_give_the_same_answers_after_two_doublings() {
+fn indexes_searches_and_the_past_give_the_same_answers_after_splits_and_merges() {
     simulate(async {
         let (cluster, mut bolt) = filled(3, 3).await;
         bolt.query("CREATE TEXT INDEX parts FOR (n:Item) ON (n.t)");
@@ -61,9 +61,17 @@ fn indexes_searches_and_the_past_give_the_same_answers_after_two_doublings() {
         let present = QUESTIONS.map(|question| bolt.query(question));
         assert_ne!(past, present);
 
-        outcome_of(&cluster, "scale --partitions 12 --wait").await.unwrap();
-        assert_eq!(cluster.client().get_status().await.unwrap().partitions.len(), 12);
-        for member in 1..=3 {
+        for (partitions, member) in [12, 3, 6]
+            .into_iter()
+            .flat_map(|count| (1..=3).map(move |member| (count, member)))
+        {
+            outcome_of(&cluster, &format!("scale --partitions {partitions} --wait"))
+                .await
+                .unwrap();
+            assert_eq!(
+                cluster.client().get_status().await.unwrap().partitions.len(),
+                partitions
+            );
             let mut bolt = Bolt::connect(cluster.bolt(member));
             assert_eq!(QUESTIONS.map(|question| bolt.query(question)), present);
             let as_of = map([("tx_metadata", map([("kotoba.asOf", bookmark.clone())]))]);
@@ -94,7 +102,7 @@ fn indexes_searches_and_the_past_give_the_same_answers_after_two_doublings() {
 
 /// Jobs have threads of their own, so this test runs in real time.
 #[test]
-fn every_projection_during_splits_has_the_whole_graph() {
+fn every_projection_during_splits_and_merges_has_the_whole_graph() {
     run(async {
         let (cluster, mut bolt) = filled(3, 1).await;
         let statement = "CALL gds.graph.project('g', {Item: {properties: 'u'}, End: {}}, {TO: {properties: 'w'}}) YIELD nodeCount
@@ -112,15 +120,17 @@ fn every_projection_during_splits_has_the_whole_graph() {
             }
         });
         scale(&cluster, 4).await;
+        scale(&cluster, 1).await;
         is_split.store(true, Relaxed);
         projections.join().unwrap();
     });
 }
 
 #[test]
-fn open_cursors_and_transactions_go_on_and_a_phantom_in_any_half_is_a_conflict() {
-    simulate(async {
+fn open_cursors_and_transactions_go_on_and_a_phantom_in_any_successor_is_a_conflict() {
+    simulate_each(&[(1, 4), (4, 1), (8, 2)], async |(before, after)| {
         let (cluster, mut bolt) = filled(1, 1).await;
+        scale(&cluster, before).await;
         let pull = |count: i64| [map([("n", count.into())])];
         let mut cursors = ["MATCH (n:Item) WHERE n.k >= 0 RETURN n.u", "MATCH (n:End) RETURN id(n)"].map(|statement| {
             let mut cursor = Bolt::connect(cluster.bolt(1));
@@ -135,7 +145,7 @@ fn open_cursors_and_transactions_go_on_and_a_phantom_in_any_half_is_a_conflict()
             open
         }));
 
-        scale(&cluster, 4).await;
+        scale(&cluster, after).await;
         for (cursor, rows) in &mut cursors {
             rows.extend(cursor.ask(PULL, &pull(-1)).unwrap().0);
             let distinct = std::collections::BTreeSet::from_iter(rows.iter().map(|row| format!("{row:?}")));
@@ -202,7 +212,7 @@ fn wrong_counts_and_a_full_disk_are_refused_with_the_reason() {
 }
 
 #[test]
-fn one_member_grows_to_five_with_three_copies_and_sixteen_partitions_under_a_writer() {
+fn one_member_grows_to_five_with_three_copies_and_eight_partitions_under_a_writer() {
     simulate(async {
         let mut cluster = Cluster::with(Pace::default(), 1, 2).await;
         begin_scaling(&cluster, 2).await;
@@ -214,10 +224,10 @@ fn one_member_grows_to_five_with_three_copies_and_sixteen_partitions_under_a_wri
             cluster.join(joiner, 1).await.unwrap();
             cluster.ready().await;
         }
-        wait_for_partitions(&cluster, 16).await;
+        wait_for_partitions(&cluster, 8).await;
         cluster.balanced().await;
         let status = cluster.client().get_status().await.unwrap();
-        assert!(status.partitions.len() == 16 && status.partitions.iter().all(|one| one.replicas.len() == 3));
+        assert!(status.partitions.len() == 8 && status.partitions.iter().all(|one| one.replicas.len() == 3));
         assert_eq!(writer.failed(), 0);
         writer.finish().await.check(&cluster.client()).await;
     });
@@ -236,6 +246,8 @@ fn the_halves_keep_their_regions_and_reach_a_read_replica_that_was_away() {
         scale(&cluster, 4).await;
         cluster.start(replica).await;
         cluster.ready().await;
+        scale(&cluster, 8).await;
+        scale(&cluster, 2).await;
         scale(&cluster, 8).await;
         let mut nearby = Bolt::connect_at_level(cluster.bolt(replica), "eventual");
         assert_eq!(nearby.read(ITEMS_WITH_ONE_KEY).unwrap(), "100, 5050");

@@ -65,7 +65,7 @@ impl Stepped {
             let running = self.cluster.running(member);
             let view = |partition| running.partitions.get(partition)?.group.view().ok();
             let catalogue = running.catalogue.get();
-            let child = catalogue.splits().next().and_then(|(_, split)| view(split.attempt()));
+            let child = catalogue.regroupings().next().and_then(|split| view(split.attempt()));
             let reception = child.and_then(|child| Reception::load(&child).unwrap());
             match (
                 view(PARENT).and_then(|parent| SplitState::load(&parent).unwrap()),
@@ -120,7 +120,7 @@ impl Stepped {
     async fn cancellations(&self, count: u32) {
         let growth = || self.cluster.running(1).catalogue.get().growth.clone().unwrap();
         until("a cancellation", || async {
-            ensure(growth().cancellations >= count, || format!("{:?}", growth()))
+            ensure(growth().id_series >= count, || format!("{:?}", growth()))
         })
         .await;
     }
@@ -251,7 +251,7 @@ fn a_split_whose_founder_is_away_says_so_and_is_cancelled() {
         meta.propose(&begin, kotoba_harness::wait::PATIENCE).await.unwrap();
         until("the reason in the status", || async {
             let status = outcome_of(&split.cluster, "status").await?;
-            let reason = "a half of partition 0 has no leader yet, and member 3 does not answer";
+            let reason = "a successor of partition 0 has no leader yet, and member 3 does not answer";
             ensure(status.contains(reason), || status)
         })
         .await;
@@ -272,7 +272,7 @@ fn a_full_disk_and_a_drain_cancel_a_split_which_then_begins_again() {
         begin_scaling(&split.cluster, 2).await;
         let is_cancelled = || {
             let mut catalogues = (1..=4).map(|member| split.cluster.running(member).catalogue.get());
-            catalogues.all(|catalogue| catalogue.splits().all(|(_, split)| split.is_cancelled))
+            catalogues.all(|catalogue| catalogue.regroupings().all(|split| split.is_cancelled))
         };
         for cancellations in 1..=2 {
             split.advance_to(Stage::Copying).await;

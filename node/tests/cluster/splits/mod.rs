@@ -1,13 +1,15 @@
-//! Partitions are split while the cluster serves.
+//! Partitions are split and merged while the cluster serves.
 
 mod answers;
 mod faults;
+mod merge_faults;
+mod merges;
 mod one_partition;
 
 use kotoba_harness::bolt::Bolt;
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::command::outcome_of;
-use kotoba_harness::wait::until;
+use kotoba_harness::wait::{ensure, until};
 
 /// A new cluster gets its format level a moment after its founding.
 pub async fn begin_scaling(cluster: &Cluster, partitions: u32) {
@@ -21,14 +23,17 @@ pub async fn scale(cluster: &Cluster, partitions: u32) {
 }
 
 pub async fn wait_for_partitions(cluster: &Cluster, partitions: u32) {
-    let count = || async {
-        cluster
-            .client()
-            .get_status()
-            .await
-            .map_or(0, |status| status.partitions.len() as u64)
-    };
-    kotoba_harness::wait::until_count("partitions", partitions.into(), count).await;
+    let client = cluster.client();
+    // The deadline is for each split or merge, because a slow machine takes long for many of them.
+    let mut known = 0;
+    while known != partitions as usize {
+        known = until("another number of partitions", || async {
+            let status = client.get_status().await.map_err(|error| error.to_string())?;
+            let count = status.partitions.len();
+            ensure(count != known, || format!("{count} partitions: {:?}", status.growth)).map(|()| count)
+        })
+        .await;
+    }
 }
 
 fn create_index(bolt: &mut Bolt) {

@@ -28,7 +28,7 @@ async fn target_count(cluster: &Cluster) -> u32 {
 #[test]
 fn the_first_number_of_partitions_follows_the_members() {
     simulate(async {
-        for (members, partitions) in [(3, 1), (4, 16)] {
+        for (members, partitions) in [(3, 1), (4, 8), (5, 8)] {
             let cluster = Cluster::with(Pace::default(), members, AUTOMATIC).await;
             health_says(&cluster, true, "healthy").await;
             assert_eq!(target_count(&cluster).await, partitions);
@@ -83,7 +83,7 @@ fn a_typed_request_may_write_more_than_one_entry_holds() {
 }
 
 /// Counts the markers of the first index in four partitions.
-async fn markers(cluster: &Cluster) -> u64 {
+pub(super) async fn markers(cluster: &Cluster) -> u64 {
     let (member, unused_incarnation) = (cluster.running(1), 1_000);
     let (timestamps, router) = (member.timestamps.clone(), member.router.clone());
     let (under_way, clock) = (router.under_way.clone(), member.clock.clone());

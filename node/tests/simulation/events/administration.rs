@@ -69,25 +69,55 @@ impl Events {
         });
     }
 
+    /// Asks the newcomers to leave again. A request that has failed can be repeated.
+    pub fn remove_newcomers(&mut self) {
+        for member in self.cluster.started() {
+            if member > self.founders as u64 && !self.cluster.host(member).process.is_removed() {
+                self.drain(member);
+            }
+        }
+    }
+
     pub(super) fn split(&mut self, member: u64) {
-        let mut count = 2 * self.founding_partitions;
-        if 2 * count <= MAX_PARTITIONS && rand::random() {
-            count *= 2;
-        }
-        if count > self.requested_partitions {
-            self.requested_partitions = count;
-            self.clients.keep_busy(TIME_TO_SPLIT);
-            // The intents of a distant coordinator last long enough to meet the end of a split.
-            let repair = self.delay_links(member, || up_to(LATENCY_DURING_SPLITS));
-            self.repairs.push((elapsed() + TIME_TO_SPLIT, repair));
-        }
+        let count = self.split_count();
+        self.change_partitions(member, vec![count]);
+    }
+
+    /// Merges all partitions that have come from splits, or half of them. If there are none, they are split first.
+    pub(super) fn merge(&mut self, member: u64) {
+        let split = self.split_count();
+        let merged = any(&[self.founding_partitions, split / 2]);
+        self.change_partitions(member, vec![split, merged]);
+    }
+
+    fn split_count(&self) -> u32 {
+        let counts = [2, 4, 8].map(|factor| factor * self.founding_partitions);
+        any(&Vec::from_iter(
+            counts.into_iter().filter(|count| *count <= MAX_PARTITIONS),
+        ))
+    }
+
+    /// Asks for each number when the cluster has reached the one before, or has taken too long for that.
+    fn change_partitions(&mut self, member: u64, counts: Vec<u32>) {
+        let duration = TIME_TO_SPLIT * counts.len() as u32;
+        self.clients.keep_busy(duration);
+        // The intents of a distant coordinator last long enough to meet the end of a split or a merge.
+        let repair = self.delay_links(member, || up_to(LATENCY_DURING_SPLITS));
+        self.repairs.push((elapsed() + duration, repair));
         let mut admin = self.cluster.admin(member);
-        self.request("split", async move {
-            let request = ScaleRequest {
-                partition_count: Some(PartitionCount::FixedPartitionCount(count)),
-                ..ScaleRequest::default()
-            };
-            admin.scale(request).await?;
+        let client = self.cluster.client();
+        self.request("change of the partitions", async move {
+            for count in counts {
+                let request = ScaleRequest {
+                    partition_count: Some(PartitionCount::FixedPartitionCount(count)),
+                    ..ScaleRequest::default()
+                };
+                admin.scale(request).await?;
+                let deadline = elapsed() + TIME_TO_SPLIT;
+                while elapsed() < deadline && client.get_status().await?.partitions.len() != count as usize {
+                    sleep(TIME_TO_SPLIT / 10).await;
+                }
+            }
             Ok(None)
         });
     }
@@ -95,7 +125,7 @@ impl Events {
     pub(super) fn is_splitting(&self) -> bool {
         let started = self.cluster.started().into_iter();
         let mut members = started.filter_map(|member| self.cluster.host(member).process.started());
-        members.any(|member| member.catalogue.get().splits().next().is_some())
+        members.any(|member| member.catalogue.get().regroupings().next().is_some())
     }
 
     /// Makes the member the leader of one of its groups.

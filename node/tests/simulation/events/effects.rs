@@ -32,7 +32,10 @@ pub enum Effect {
 const NAMES: [(Effect, &str); 19] = [
     (Effect::Kill, "kills"),
     (Effect::KillOfAll, "kills of all members"),
-    (Effect::KillOfAllInSplit, "kills of all members during a split"),
+    (
+        Effect::KillOfAllInSplit,
+        "kills of all members during a split or a merge",
+    ),
     (Effect::PowerLoss, "power losses"),
     (Effect::PowerLossOfAll, "power losses of all members"),
     (Effect::PowerLossInRecovery, "power losses during a start"),
@@ -52,13 +55,17 @@ const NAMES: [(Effect, &str); 19] = [
 ];
 
 /// The members log these messages with the target `kotoba_paths`.
-const PATHS: [&str; 6] = [
+const PATHS: [&str; 10] = [
     "batches of several commands",
     "chunks of long lists loaded",
     "commits in pieces",
+    "merges",
+    "merges cancelled",
     "optimistic reads",
     "optimistic reads that started over",
     "reads from the cache of a remote partition",
+    "requests to frozen partitions",
+    "splits",
 ];
 
 impl Events {
@@ -113,10 +120,6 @@ impl Events {
         }
         let status = self.cluster.status_where("the last status", |_| true).await;
         counts.add("members joined", (status.members.len() - self.founders) as u64);
-        counts.add(
-            "splits",
-            status.partitions.len() as u64 - u64::from(self.founding_partitions),
-        );
         counts.add("moves", status.rebalance.unwrap().moves_finished);
         counts
     }

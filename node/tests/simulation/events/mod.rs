@@ -56,6 +56,7 @@ pub enum Event {
     Join,
     Drain,
     Split,
+    Merge,
     LeadershipTransfer,
     IndexBuild,
     LargeWrite,
@@ -67,7 +68,7 @@ pub enum Event {
 }
 
 impl Event {
-    pub const ALL: [Event; 29] = [
+    pub const ALL: [Event; 30] = [
         Event::Kill,
         Event::KillOfAll,
         Event::PowerLoss,
@@ -89,6 +90,7 @@ impl Event {
         Event::Join,
         Event::Drain,
         Event::Split,
+        Event::Merge,
         Event::LeadershipTransfer,
         Event::IndexBuild,
         Event::LargeWrite,
@@ -113,7 +115,6 @@ pub struct Events {
     requests: JoinSet<Option<Effect>>,
     founders: usize,
     founding_partitions: u32,
-    requested_partitions: u32,
     /// The generation of the constraint on tags. The request that changes it holds the lock.
     tag_constraint: Arc<Mutex<u64>>,
     has_lost_disk: bool,
@@ -133,7 +134,6 @@ impl Events {
             repairs: Vec::new(),
             restarts: BTreeMap::new(),
             requests: JoinSet::new(),
-            requested_partitions: 0,
             tag_constraint: Arc::default(),
             has_lost_disk: false,
             copied_disk: None,
@@ -146,7 +146,7 @@ impl Events {
         let mut events_in_splits = 0;
         while elapsed() < end {
             self.supervise().await;
-            // A small split takes 50 ms, so few events would meet it by chance.
+            // A small split or merge takes 50 ms, so few events would meet it by chance.
             let may_strike_split = events_in_splits < MAX_EVENTS_IN_SPLITS && self.is_splitting();
             if may_strike_split && rand::random_ratio(1, 10) {
                 events_in_splits += 1;
@@ -211,6 +211,7 @@ impl Events {
             Event::Join => self.join(),
             Event::Drain => self.drain(member),
             Event::Split => self.split(member),
+            Event::Merge => self.merge(member),
             Event::LeadershipTransfer => self.transfer_leadership(member),
             Event::IndexBuild => self.build_index(),
             Event::LargeWrite => self.write_large_values(),

@@ -1,6 +1,7 @@
 //! The commit: one phase where one partition is written; where several are, all but the primary are prepared before it.
 
 mod large;
+mod pauses;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem;
@@ -17,7 +18,6 @@ use kotoba_state::machine::MAX_PROPOSAL_BYTES;
 use kotoba_state::placement::Layout;
 use tokio::time::{Instant, sleep};
 
-use super::resolve::{Unresolved, committed_on};
 use super::{CommitError, Durability, Transaction, Writes};
 use crate::PATHS;
 use crate::boundary::{CallError, GroupError};
@@ -25,7 +25,7 @@ use crate::coordinator::outcomes::Phases;
 use crate::message::{
     Failure, OnePhase, OnePhaseReply, Refresh, RefreshReply, RemotePartition, RemoteReads, Reply, Request,
 };
-use crate::routing::{call_by_key, home_slot, partition_of_key, spread, stored_span};
+use crate::routing::{call_by_key, has_copies, home_slot, partition_of_key, spread, stored_span};
 
 /// How long the truth about a commit is asked for before it is called unknown.
 const ASK_OUTCOME_FOR: Duration = Duration::from_secs(10);
@@ -108,7 +108,7 @@ impl<'a> Transaction<'a> {
             if !database.is_default() {
                 self.spans = self.spans.drain(..).map(|span| stored_span(database, span)).collect();
             }
-            let (phases, mut ended) = self.run_across_splits(writes).await;
+            let (phases, mut ended) = self.run_across_regroupings(writes).await;
             if let Err(CommitError::ConditionFailed(key)) = &mut ended {
                 *key = database.plain(key).into_owned();
             }
@@ -122,15 +122,21 @@ impl<'a> Transaction<'a> {
     }
 
     /// No key depends on the layout, so a commit that has met the end of a partition can be sent again under a new id.
-    async fn run_across_splits(mut self, mut writes: Writes) -> (Phases, Result<Timestamp, CommitError>) {
+    async fn run_across_regroupings(mut self, mut writes: Writes) -> (Phases, Result<Timestamp, CommitError>) {
         loop {
             self.layout = self.coordinator.partitions.layout();
-            let is_kept = self.layout.is_splitting && writes.size_bytes() <= MAX_PROPOSAL_BYTES;
+            if self.layout.is_regrouping {
+                Box::pin(self.await_pauses(&writes)).await;
+                self.layout = self.coordinator.partitions.layout();
+            }
+            let is_kept = self.layout.is_regrouping && writes.size_bytes() <= MAX_PROPOSAL_BYTES;
             let kept = is_kept.then(|| (writes.clone(), self.spans.clone()));
             let (phases, ended) = self.run_phases(writes).await;
-            let has_met_split = matches!(ended, Err(CommitError::Conflict(_)))
-                && self.coordinator.partitions.layout().count() > self.layout.count();
-            let Some(kept) = kept.filter(|_| has_met_split) else {
+            let has_met_end = || {
+                let present = self.coordinator.partitions.layout();
+                matches!(ended, Err(CommitError::Conflict(_))) && self.layout.all() != present.all()
+            };
+            let Some(kept) = kept.filter(|_| has_met_end()) else {
                 return (phases, ended);
             };
             (writes, self.spans) = kept;
@@ -186,11 +192,11 @@ impl<'a> Transaction<'a> {
                 }
                 continue;
             }
-            parts
-                .entry(partition_of_key(layout, &key))
-                .or_default()
-                .writes
-                .insert(key, op);
+            let partition = partition_of_key(layout, &key);
+            // After a merge, no later commit would delete a copy in the first slot of a former parent.
+            if !has_copies(&key) || slot_of(&key) == layout.slots_of(partition).0 {
+                parts.entry(partition).or_default().writes.insert(key, op);
+            }
         }
         for condition in writes.conditions {
             let partition = partition_of_key(layout, &condition.key);
@@ -263,17 +269,7 @@ impl<'a> Transaction<'a> {
     /// Sees to the intents that were left in these slots.
     fn clean_up(&self, head: TxnHead, prepared: BTreeSet<u16>, committed: &Result<Timestamp, CommitError>) {
         match committed {
-            Ok(at) => {
-                let unresolved = Unresolved {
-                    head,
-                    at: *at,
-                    slots: prepared,
-                };
-                match self.is_followed {
-                    true => self.coordinator.left.leave(unresolved),
-                    false => self.coordinator.resolve_in_background(unresolved),
-                }
-            }
+            Ok(at) => self.coordinator.resolve_in_background(head, *at, prepared),
             // A reader that meets the intent of a lost message resolves it by asking the primary.
             Err(_) if prepared.is_empty() => {}
             // Told already or not, it ends only by what the primary's log says.
@@ -287,31 +283,22 @@ impl<'a> Transaction<'a> {
         head: &TxnHead,
         parts: &mut BTreeMap<PartitionId, Part>,
     ) -> Result<(), Unprepared> {
-        let left = match self.is_followed {
-            true => self.coordinator.left.take(),
-            false => Vec::new(),
-        };
         let others = parts
             .iter_mut()
             .filter(|(partition, part)| **partition != primary && !part.writes.is_empty());
         let calls = others.map(|(partition, part)| {
             let prepare = part.take_to_prepare(head);
-            let committed = committed_on(&self.layout, *partition, &left);
             let request = match self.holder {
                 Some(holder) => Request::PrepareUnderLocks(holder, prepare),
-                None if committed.is_empty() => Request::Prepare(prepare),
-                None => Request::PrepareBehind { committed, prepare },
+                None => Request::Prepare(prepare),
             };
             (*partition, request)
         });
         let calls: Vec<_> = calls.collect();
         let asked: Vec<PartitionId> = calls.iter().map(|(partition, _)| *partition).collect();
-        let (mut answered, mut refused_by) = (BTreeSet::new(), BTreeSet::new());
+        let mut refused_by = BTreeSet::new();
         let mut first = None;
         for (partition, answer) in asked.into_iter().zip(self.coordinator.partitions.call_all(calls).await) {
-            if matches!(answer, Ok(Reply::Prepare(_))) {
-                answered.insert(partition);
-            }
             let error = match answer {
                 Ok(Reply::Prepare(PrepareAnswer::Prepared)) => continue,
                 Ok(Reply::Prepare(PrepareAnswer::Refused(refusal))) => {
@@ -324,7 +311,6 @@ impl<'a> Transaction<'a> {
             };
             first.get_or_insert(error);
         }
-        self.coordinator.resolved_by_the_way(&self.layout, left, &answered);
         match first {
             None => Ok(()),
             Some(error) => Err(Unprepared { error, refused_by }),
@@ -480,7 +466,8 @@ fn was_never_done(error: &CallError) -> bool {
             | Failure::TooLarge(_)
             | Failure::DiskFull(_)
             | Failure::Locked
-            | Failure::Ended(_) => true,
+            | Failure::Ended(_)
+            | Failure::Frozen => true,
             Failure::Unknown | Failure::Broken(_) => false,
         },
     }

@@ -126,8 +126,7 @@ impl Coordinator {
         if sharing.len() == 1 {
             return self.commit_each(sharing, queue_id.durability).await;
         }
-        let mut transaction = self.begin_with(queue_id.durability);
-        transaction.is_followed = queue_id.partition.is_none();
+        let transaction = self.begin_with(queue_id.durability);
         let merged = merge(sharing.iter().map(|one| &one.writes));
         let ended = transaction.commit_for(merged, sharing.len() as u64).await;
         if ended.as_ref().is_err_and(CommitError::applied_nothing) {
@@ -217,10 +216,6 @@ impl Runner {
         if self.queue_id.partition.is_none() {
             let is_busy = shared.max(next.len()) >= BUSY_GROUP;
             self.coordinator.shared.is_busy.store(is_busy, Ordering::Relaxed);
-            // A single commit resolves no intents of the group before it.
-            if next.len() <= 1 {
-                self.coordinator.resolve_what_is_left();
-            }
         }
         next
     }

@@ -246,7 +246,9 @@ impl LocalReplicas {
             let (partition, source) = &self.sources[position];
             let own_slots = layout.slots_of(*partition);
             // A statement keeps one fetched extract for each prefix, so it cannot fetch those of several partitions.
-            if own_slots != (first, last) && !matches!(source, Source::Replica(_)) {
+            let is_one_of_several_remote = own_slots != (first, last) && !matches!(source, Source::Replica(_));
+            // The child of a merge would repeat the entries of a parent that the statement has opened before.
+            if is_one_of_several_remote || own_slots.0 != next {
                 self.is_fetching = false;
                 return None;
             }

@@ -22,6 +22,7 @@ use super::{Coordinator, ReadError};
 use crate::boundary::{CallError, Partitions};
 use crate::disk_reads::has_read_disk;
 use crate::participant::{KEYS_OF_A_RANGE, SMALL_KEYS, Size};
+use crate::routing::keep_to_bounds;
 use crate::view::{CompleteView, evaluate};
 
 /// This is longer than a step takes whose pages are in memory.
@@ -186,9 +187,10 @@ impl Round {
                 };
                 let found = evaluate::one(view, at, read, bytes_left)
                     .inspect_err(|_| partitions.report_damage(*partition, None));
-                let Some(found) = found.ok().filter(|found| !found.is_blocked) else {
+                let Some(mut found) = found.ok().filter(|found| !found.is_blocked) else {
                     return true;
                 };
+                keep_to_bounds(&layout, *partition, read, &mut found.answer);
                 cold_pages += found.cold_pages;
                 self.has_met_change |= found.since > self.snapshot;
                 note_damaged(*position, read, &found.answer, &mut self.damaged);

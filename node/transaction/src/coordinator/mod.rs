@@ -40,7 +40,7 @@ pub use local_views::{FEW_PARTITIONS, LocalViews};
 use prometheus_client::metrics::counter::Counter;
 pub use read::{MAX_TRANSACTION_BYTES, ReadFrom, StepAnswers};
 pub use remote_caches::RemoteCaches;
-use resolve::{Left, MAX_FORGOTTEN};
+use resolve::MAX_FORGOTTEN;
 use tokio::sync::{Semaphore, mpsc};
 use tokio_util::sync::CancellationToken;
 
@@ -83,7 +83,6 @@ pub struct Common {
     outcomes: Outcomes,
     under_way: Arc<ActiveTransactions>,
     shared: GroupCommit,
-    left: Left,
     /// Reads at timestamps that were not taken for them, after one had met a change.
     changed: Cooldown,
     lagging: LaggingReplicas,
@@ -205,8 +204,6 @@ pub struct Transaction<'a> {
     /// Once it has started.
     reads_from: ReadFrom,
     spans: Vec<Span>,
-    /// By another one that resolves by the way what this one leaves.
-    is_followed: bool,
     holder: Option<LockHolder>,
     /// The number of keys that were read. It is set only if the transaction may commit in pieces.
     read_keys: Option<usize>,
@@ -241,7 +238,6 @@ impl Coordinator {
             outcomes: Outcomes::default(),
             under_way,
             shared: GroupCommit::default(),
-            left: Left::default(),
             changed: Cooldown::default(),
             lagging: LaggingReplicas::default(),
             slow_local: Cooldown::default(),
@@ -295,7 +291,6 @@ impl Coordinator {
             start: None,
             reads_from: ReadFrom::Leaders,
             spans: Vec::new(),
-            is_followed: false,
             holder: None,
             read_keys: None,
             schema_version: None,

@@ -17,7 +17,7 @@ use super::local_reads::Step;
 use super::{Coordinator, LocalViews, ReadError, Transaction};
 use crate::boundary::CallError;
 use crate::message::{Failure, Newest, Reply, Request, span_of};
-use crate::routing::{call_by_key, spread_read};
+use crate::routing::{call_by_key, keep_to_bounds, spread_read};
 
 /// Reads of one partition, each with the position of the read it answers.
 pub(super) type Routed = BTreeMap<PartitionId, Vec<(usize, Read)>>;
@@ -184,16 +184,17 @@ impl Coordinator {
         while !left.is_empty() && bytes < max_bytes {
             // Each partition gives as much as goes into one message; what is left is asked for in the next round.
             let replies = self.read_once(snapshot, from, &left, max_bytes - bytes).await?;
+            let layout = self.partitions.layout();
             for ((partition, routed), reply) in std::mem::take(&mut left).into_iter().zip(replies) {
                 let Some(reply) = reply else {
-                    let layout = self.partitions.layout();
                     for (position, read) in routed {
                         route(&layout, read, position, &mut left);
                     }
                     continue;
                 };
                 let (given, rest) = take_answers(routed, answers_at(snapshot, reply)?)?;
-                for (position, read, part) in given {
+                for (position, read, mut part) in given {
+                    keep_to_bounds(&layout, partition, &read, &mut part);
                     note_damaged(position, &read, &part, damaged);
                     bytes += part.bytes();
                     merge(&mut answers[position], part);
@@ -206,7 +207,7 @@ impl Coordinator {
         Ok(left)
     }
 
-    /// One message of answers from each partition, in their order. A partition that has been split gives none.
+    /// One message of answers from each partition, in their order. A partition that has ended gives none.
     async fn read_once(
         &self,
         snapshot: Timestamp,

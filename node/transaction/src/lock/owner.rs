@@ -130,11 +130,15 @@ impl Locks {
                 Some(false) => snapshot = None,
                 None => {
                     let successors = successors(self.shared.partitions.as_ref(), partition);
-                    parts.extend(
-                        self.split(locks)
-                            .into_iter()
-                            .filter(|(part, _)| successors.contains(part)),
-                    );
+                    for (child, locks) in self.split(locks) {
+                        // The child of a merge may have the locks of another parent already.
+                        if successors.contains(&child) {
+                            let all = parts.entry(child).or_default();
+                            all.shared.extend(locks.shared);
+                            all.exclusive.extend(locks.exclusive);
+                            all.explicit.extend(locks.explicit);
+                        }
+                    }
                 }
             }
         }
@@ -177,7 +181,7 @@ impl Locks {
         parts
     }
 
-    /// Returns whether the keys are unchanged, or none if the partition has been split.
+    /// Returns whether the keys are unchanged, or none if the partition has ended.
     async fn acquire_at(
         &self,
         partition: PartitionId,

@@ -5,6 +5,9 @@
 //!
 //! A command joins only after it has its latches and its timestamp, and has refreshed its reads. So a batch waits for no
 //! transaction, and the protocol cannot tell it from separate entries.
+//!
+//! No client waits for the resolution of a committed transaction. It therefore waits for the next entry, unless someone meets
+//! an intent first.
 
 use std::mem;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -15,8 +18,8 @@ use futures::future::join_all;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Answer, Command};
 use kotoba_state::meta::LEVEL_OF_BATCHES;
-use tokio::sync::{oneshot, watch};
-use tokio::time::timeout;
+use tokio::sync::{Notify, oneshot, watch};
+use tokio::time::{sleep, timeout};
 
 use super::{PartitionLeader, wrong_answer};
 use crate::PATHS;
@@ -26,6 +29,8 @@ use crate::message::Failure;
 const BUSY_COMMANDS: usize = 4;
 /// A batch waits no longer for the entries before it. Otherwise a slow network would cost each commit a second round trip.
 const MAX_DELAY: Duration = Duration::from_millis(5);
+/// A resolution waits no longer for the next entry.
+const MAX_DELAY_OF_RESOLUTIONS: Duration = Duration::from_millis(50);
 /// A larger command has an entry of its own, because sharing would save little of its cost.
 const MAX_COMMAND_BYTES: usize = 16 << 10;
 /// Together with the bound above, this keeps an entry far below the largest proposal.
@@ -50,6 +55,9 @@ pub(super) struct Batches {
     /// Invariant: while this is not empty, one task is about to take its commands.
     waiting: Mutex<Vec<Waiting>>,
     in_flight: watch::Sender<usize>,
+    /// The resolutions that wait for the next entry.
+    deferred: Mutex<Vec<Waiting>>,
+    intent_met: Notify,
 }
 
 /// Counts commands as in flight until it is dropped.
@@ -65,15 +73,44 @@ impl PartitionLeader {
         if command.len() > MAX_COMMAND_BYTES || self.partitions.format_level() < LEVEL_OF_BATCHES {
             return self.propose_entry(command, place.is_latched()).await;
         }
-        if let Some(_in_flight) = self.batches.begin_alone() {
+        let mut commands = self.batches.take_deferred();
+        if commands.is_empty()
+            && let Some(_in_flight) = self.batches.begin_alone()
+        {
             return self.propose_entry(command, place.is_latched()).await;
         }
         let (answer, answered) = oneshot::channel();
         let command = Bytes::from(command);
-        if self.batches.add(Waiting { place, command, answer }) == 1 {
+        commands.push(Waiting { place, command, answer });
+        self.propose_soon(commands);
+        answered.await.unwrap_or(Err(Failure::Unknown))
+    }
+
+    /// Proposes the resolution of a small transaction in the entry of the next command.
+    pub(super) async fn propose_with_next(self: &Arc<Self>, resolution: &Command) -> Result<Answer, Failure> {
+        let place = Place::Resolution;
+        let has_room = self.batches.deferred().len() < MAX_COMMANDS;
+        if !has_room || self.partitions.format_level() < LEVEL_OF_BATCHES {
+            return self.propose_in_batch(place, resolution).await;
+        }
+        let intent_met = self.batches.intent_met.notified();
+        let (answer, mut answered) = oneshot::channel();
+        let command = Bytes::from(resolution.encode());
+        self.batches.deferred().push(Waiting { place, command, answer });
+        tokio::select! {
+            biased;
+            answer = &mut answered => return answer.unwrap_or(Err(Failure::Unknown)),
+            () = intent_met => {}
+            () = sleep(MAX_DELAY_OF_RESOLUTIONS) => {}
+        }
+        self.propose_soon(self.batches.take_deferred());
+        answered.await.unwrap_or(Err(Failure::Unknown))
+    }
+
+    fn propose_soon(self: &Arc<Self>, commands: Vec<Waiting>) {
+        if self.batches.add(commands) {
             tokio::spawn(self.clone().propose_waiting());
         }
-        answered.await.unwrap_or(Err(Failure::Unknown))
     }
 
     async fn propose_waiting(self: Arc<Self>) {
@@ -134,11 +171,25 @@ impl Batches {
         is_quiet.then(|| self.count(1))
     }
 
-    /// Returns the number of commands that wait now.
-    fn add(&self, command: Waiting) -> usize {
+    /// Returns whether the commands begin a new batch.
+    fn add(&self, commands: Vec<Waiting>) -> bool {
         let mut waiting = self.waiting();
-        waiting.push(command);
-        waiting.len()
+        let is_new = waiting.is_empty() && !commands.is_empty();
+        waiting.extend(commands);
+        is_new
+    }
+
+    /// Has the deferred resolutions proposed now, because a request has met an intent.
+    pub fn release_resolutions(&self) {
+        self.intent_met.notify_waiters();
+    }
+
+    fn take_deferred(&self) -> Vec<Waiting> {
+        mem::take(&mut *self.deferred())
+    }
+
+    fn deferred(&self) -> MutexGuard<'_, Vec<Waiting>> {
+        self.deferred.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn take(&self) -> (Vec<Waiting>, InFlight<'_>) {

@@ -188,7 +188,12 @@ impl PartitionLeader {
     /// earlier one is, too, or never will be.
     pub(super) async fn hold_until_visible(self: Arc<Self>, held: LatchGuard) {
         let probe = Command::CloseTs { closed: Timestamp(0) };
-        while held.is_valid() && !matches!(self.propose(&probe).await, Ok(_) | Err(Failure::Ended(_))) {
+        while held.is_valid()
+            && !matches!(
+                self.propose(&probe).await,
+                Ok(_) | Err(Failure::Ended(_) | Failure::Frozen)
+            )
+        {
             sleep(PROBE_AFTER).await;
         }
     }
@@ -288,6 +293,7 @@ impl PartitionLeader {
             if Instant::now() >= deadline {
                 return Ok(Met::Open);
             }
+            self.batches.release_resolutions();
             if Instant::now() >= ask_at {
                 ask_at = Instant::now() + ASK_AGAIN_AFTER;
                 if self.resolve_decided(met).await? == Met::Cleared {

@@ -238,7 +238,7 @@ impl PartitionLeader {
         let is_closed = may_be_closed && !is_complete && state::closed_ts(view.as_ref()).ok()? >= snapshot;
         let latched = if is_closed { Arc::default() } else { incomplete? };
         let keeps_all = state::version_floor(view.as_ref()).ok()? <= snapshot;
-        (keeps_all && !state::has_ended(view.as_ref()).ok()?).then(|| CompleteView::new(view, latched))
+        (keeps_all && state::closure(view.as_ref()).ok()?.is_none()).then(|| CompleteView::new(view, latched))
     }
 }
 

@@ -28,7 +28,7 @@ pub enum Invalidation {
         step: u64,
         floor: Timestamp,
     },
-    /// The position is of another state, the journal does not reach back to it, or the partition has been split.
+    /// The position is of another state, the journal does not reach back to it, or the partition is frozen or has ended.
     All,
 }
 
@@ -91,11 +91,14 @@ impl PartitionLeader {
         let keys = journal.keys_since(position)?;
         let floor = state::version_floor(view.as_ref()).ok()?;
         // A parent keeps its state, but only its children are written.
-        (!state::has_ended(view.as_ref()).ok()?).then(|| Invalidation::Keys {
-            keys: keys.into_iter().map(ByteBuf::from).collect(),
-            step: journal.position().step,
-            floor,
-        })
+        state::closure(view.as_ref())
+            .ok()?
+            .is_none()
+            .then(|| Invalidation::Keys {
+                keys: keys.into_iter().map(ByteBuf::from).collect(),
+                step: journal.position().step,
+                floor,
+            })
     }
 }
 

@@ -9,19 +9,21 @@ mod changes;
 mod close;
 mod commit;
 mod completeness;
+mod copying;
 mod eventual;
 mod fetch;
 mod liveness;
 mod locks;
 mod maintenance;
+mod merge;
 mod pause;
 mod proposal_gate;
 mod read;
+mod regrouping;
 mod replica;
 mod settle;
 mod single_flight;
 mod small;
-mod split;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -31,7 +33,9 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use kotoba_graph::key::index::{RULES, is_fence};
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::kv::{self as state, CheckTxn, Command, Decided, Key, Op, Push, Status, TxnHead, TxnId, TxnStatus};
+use kotoba_state::kv::{
+    self as state, CheckTxn, Closure, Command, Decided, Key, Op, Push, Status, TxnHead, TxnId, TxnStatus,
+};
 use prometheus_client::metrics::counter::Counter;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep};
@@ -43,12 +47,13 @@ use self::commit::PrepareKind;
 pub use self::completeness::{Horizon, ReadIndex};
 pub use self::fetch::{IndexAnswer, Invalidation};
 use self::liveness::TransactionLiveness;
+pub use self::merge::{MergeReply, MergeStep};
 use self::pause::{Held, Pause};
 use self::proposal_gate::ProposalGate;
+pub use self::regrouping::{RegroupingLeader, RegroupingOutcome};
 use self::single_flight::{Flight, SingleFlight};
 use self::small::SmallReads;
 pub(super) use self::small::{KEYS_OF_A_RANGE, SMALL_KEYS, Size};
-pub use self::split::{SplitOutcome, Splitter};
 use crate::active::DEADLINE;
 use crate::boundary::{Admission, GroupError, PartitionGroup, Partitions, Timestamps};
 use crate::latch::{LatchError, Latches};
@@ -80,7 +85,7 @@ pub struct LeaderSettings {
     pub large_reads: Arc<Semaphore>,
     /// Counts the commits that share a log entry, in the same partitions.
     pub shared_commits: Counter,
-    /// Counts the pages of splits and restores that these partitions have received.
+    /// Counts the pages of splits, merges and restores that these partitions have received.
     pub received_pages: Counter,
 }
 
@@ -197,10 +202,11 @@ impl PartitionLeader {
                     | Request::CheckTxn { .. }
                     | Request::Lock(_)
                     | Request::RenewLocks(_)
+                    | Request::AwaitPause { .. }
             );
             let response = self.serve(request).await;
             if needs_present && !matches!(response, Err(Failure::NotLeader { .. } | Failure::Broken(_))) {
-                self.check_not_ended()?;
+                self.check_serving()?;
             }
             response
         })
@@ -277,8 +283,35 @@ impl PartitionLeader {
                 max_bytes,
             } => Box::pin(self.read_changes(stream, from, snapshot, max_bytes)).await,
             Request::ReadFloor => self.read_floor().await,
-            Request::Receive(page) => Box::pin(self.receive(page)).await,
+            Request::Receive(page) => Box::pin(self.receive(Command::Receive(page))).await,
+            Request::ReceiveFrom { parent, page } => {
+                Box::pin(self.receive(Command::ReceiveFrom { parent, page })).await
+            }
+            Request::Merge { child, step } => Box::pin(self.take_merge_step(child, step)).await.map(Reply::Merge),
+            Request::AwaitPause { is_large } => {
+                self.leading_term()?;
+                let stage = if is_large {
+                    Held::LargeCommits
+                } else {
+                    Held::TwoPhaseCommits
+                };
+                self.pause.pass(stage).await;
+                Ok(Reply::Paused(self.pause.holds(stage)))
+            }
             Request::Open(inheritance) => self.propose(&Command::Open(inheritance)).await.map(|_| Reply::Opened),
+        }
+    }
+
+    /// Fails if this replica has applied the end of its partition, or is frozen.
+    ///
+    /// A reader asks this after it has read. If the partition still served then, every commit of its children takes a later
+    /// timestamp than any that the reader knows.
+    fn check_serving(&self) -> Result<(), Failure> {
+        let view = self.group.view().map_err(failure)?;
+        match state::closure(view.as_ref()).map_err(|error| Failure::Broken(error.to_string()))? {
+            Some(Closure::Ended) => Err(Failure::Ended(self.partition)),
+            Some(Closure::Frozen) => Err(Failure::Frozen),
+            None => Ok(()),
         }
     }
 
@@ -288,8 +321,11 @@ impl PartitionLeader {
         let is_expensive = state::has_many_intents(self.group.view().map_err(failure)?.as_ref(), txn);
         let answer = if is_expensive {
             self.propose(&command).await?
-        } else {
+        } else if decided == Decided::Aborted || self.pause.holds(Held::LargeCommits) {
+            // The repetition of the transaction, or the end of a split or a merge, is about to meet these intents.
             self.propose_in_batch(Place::Resolution, &command).await?
+        } else {
+            self.propose_with_next(&command).await?
         };
         if answer != state::Answer::PartlyResolved {
             return Ok(Reply::Resolved);
@@ -411,7 +447,7 @@ impl PartitionLeader {
         let turn = self.proposal_gate.unlatched().await;
         let answer = self.propose_latched(entry).await;
         match &answer {
-            Ok(_) | Err(Failure::Ended(_)) => turn.applied(),
+            Ok(_) | Err(Failure::Ended(_) | Failure::Frozen) => turn.applied(),
             Err(
                 Failure::NotLeader { .. }
                 | Failure::Busy(_)
@@ -434,6 +470,7 @@ impl PartitionLeader {
     fn decode(&self, answer: &[u8]) -> Result<state::Answer, Failure> {
         match state::Answer::decode(answer).map_err(|error| Failure::Broken(error.to_string()))? {
             state::Answer::Ended => Err(Failure::Ended(self.partition)),
+            state::Answer::Frozen => Err(Failure::Frozen),
             answer => Ok(answer),
         }
     }

@@ -1,5 +1,8 @@
-//! Holds writes back at a leader while a split ends. Safety does not depend on this, because the entry that ends a parent is
+//! Holds writes back at a leader while a split or a merge ends. Safety does not depend on this, because the entry that ends a parent is
 //! refused if anything was written after the last page. A pause therefore needs no log entry, and ends with its leader.
+//!
+//! A leader cannot hold back a commit that has intents elsewhere already, because the pause there would wait for those intents.
+//! The coordinator of such a commit therefore asks first, while it has none.
 //!
 //! An urgent split also slows large writes down. A load would otherwise outrun the copying, and fill the disk so far that the
 //! partition could never be split.
@@ -11,7 +14,7 @@ use tokio::sync::watch;
 use tokio::time::timeout;
 
 /// No write waits longer, even if the split's own proposal hangs.
-const MAX_WAIT: Duration = Duration::from_secs(2);
+pub(super) const MAX_WAIT: Duration = Duration::from_secs(2);
 /// One client's large writes are slowed to this rate during an urgent split. A split copies some tens of times as much.
 const SLOWED_BYTES_PER_S: f64 = (256 << 10) as f64;
 
@@ -20,6 +23,10 @@ const SLOWED_BYTES_PER_S: f64 = (256 << 10) as f64;
 pub(super) enum Held {
     #[default]
     Nothing,
+    /// Coordinators wait before they begin a commit in pieces.
+    LargeCommits,
+    /// Coordinators wait before they begin any commit that leaves intents.
+    TwoPhaseCommits,
     NewIntents,
     /// Commits and changes of transaction records wait too.
     AllWrites,
@@ -35,14 +42,18 @@ pub(super) struct Pause {
 pub(super) struct Paused<'a>(&'a Pause);
 
 impl Pause {
-    pub fn begin(&self) -> Paused<'_> {
-        self.held.send_replace(Held::NewIntents);
+    pub fn begin(&self, stage: Held) -> Paused<'_> {
+        self.held.send_replace(stage);
         Paused(self)
+    }
+
+    pub fn holds(&self, stage: Held) -> bool {
+        *self.held.borrow() >= stage
     }
 
     /// Returns when a write that this stage holds back may go on.
     pub async fn pass(&self, stage: Held) {
-        if *self.held.borrow() >= stage {
+        if self.holds(stage) {
             let mut held = self.held.subscribe();
             let _ = Box::pin(timeout(MAX_WAIT, async {
                 held.wait_for(|held| *held < stage).await.is_ok()

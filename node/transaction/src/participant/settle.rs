@@ -121,6 +121,7 @@ impl PartitionLeader {
     }
 
     pub(crate) async fn ask(&self, head: &TxnHead, push: Push) -> Result<TxnStatus, Failure> {
+        self.batches.release_resolutions();
         let request = Request::CheckTxn {
             head: head.clone(),
             push,

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::kv::{Command, ConditionKind, Key};
-use kotoba_transaction::{CommitError, Coordinator, Durability, Request, Writes};
+use kotoba_state::kv::{Command, ConditionKind, Key, Prepare, PrepareAnswer};
+use kotoba_transaction::{CommitError, Coordinator, Durability, Reply, Request, Writes};
 
 use crate::harness::router::Fate;
 use crate::harness::*;
@@ -44,9 +44,7 @@ fn count(cluster: &Cluster, which: impl Fn(&Command) -> bool) -> usize {
 }
 
 fn prepares(cluster: &Cluster) -> usize {
-    count(cluster, |command| {
-        matches!(command, Command::Prepare(_) | Command::PrepareBehind { .. })
-    })
+    count(cluster, |command| matches!(command, Command::Prepare(_)))
 }
 
 #[tokio::test]
@@ -92,7 +90,7 @@ async fn an_edge_within_a_partition_goes_along_while_many_join_several() {
 }
 
 #[tokio::test]
-async fn what_a_commit_leaves_the_next_resolves_by_the_way() {
+async fn the_intents_of_each_shared_commit_are_resolved_once() {
     const TURNS: usize = 8;
     let cluster = Cluster::new(2);
     let coordinator = cluster.coordinator();
@@ -112,14 +110,45 @@ async fn what_a_commit_leaves_the_next_resolves_by_the_way() {
         }
     })
     .await;
-    let by_the_way = count(&cluster, |command| matches!(command, Command::PrepareBehind { .. }));
-    let alone = count(&cluster, |command| matches!(command, Command::ResolveIntents { .. }));
-    assert!(by_the_way > 0);
-    assert_eq!(by_the_way + alone, prepares(&cluster), "each is resolved once");
+    let resolutions = count(&cluster, |command| matches!(command, Command::ResolveIntents { .. }));
+    assert_eq!(resolutions, prepares(&cluster));
     for name in 0..TURNS * MANY {
         let [_, half] = halves(&cluster, name);
         assert_eq!(cluster.read_now(&half).await.as_deref(), Some("here"), "{name}");
     }
+}
+
+/// Coordinators of earlier releases send this request.
+#[tokio::test]
+async fn a_prepare_can_resolve_the_intents_of_the_commit_before_it() {
+    let cluster = Cluster::new(2);
+    let is_resolution = |_, request: &Request| matches!(request, Request::Resolve { .. });
+    let resolution = cluster.router.on_next(Fate::HoldRequest, is_resolution);
+    let first = halves(&cluster, 0);
+    let at = commit(&cluster.coordinator(), both(&first)).await.unwrap();
+    resolution.reached().await;
+    let committed = cluster.heads_of_intents(1).remove(0);
+
+    let mut head = committed.clone();
+    head.txn.counter += 1;
+    head.start_ts = cluster.oracle.issue();
+    let request = Request::PrepareBehind {
+        committed: vec![(committed.txn, at)],
+        prepare: Prepare {
+            head: head.clone(),
+            writes: [put(&halves(&cluster, 1)[1], "next")].into(),
+            reads: Vec::new(),
+            conditions: Vec::new(),
+            min_commit_hint: Timestamp(0),
+        },
+    };
+    let answer = cluster.send(1, request).await;
+    assert!(
+        matches!(answer, Ok(Reply::Prepare(PrepareAnswer::Prepared))),
+        "{answer:?}"
+    );
+    assert_eq!(cluster.heads_of_intents(1), [head]);
+    assert_eq!(cluster.read_now(&first[1]).await.as_deref(), Some("here"));
 }
 
 #[tokio::test]

@@ -8,7 +8,7 @@ use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key;
 use kotoba_graph::local::{HalvesOf, LocalGraph, Wanted};
 use kotoba_state::ids::{PartitionId, Timestamp};
-use kotoba_state::kv::{Command, Key, Op, SplitCommand, has_ended, outgoing};
+use kotoba_state::kv::{Closure, Command, Key, Op, SplitCommand, closure, outgoing};
 use kotoba_transaction::{Coordinator, Fetched, LocalViews, ReadFrom, Request};
 
 use crate::harness::router::Fate;
@@ -272,7 +272,7 @@ async fn the_cache_of_a_partition_that_was_split_is_not_read() {
 
     let position = outgoing(&parent.store(), &[], usize::MAX).unwrap().to;
     parent.apply(Command::Split(SplitCommand::End { attempt, position }));
-    assert!(has_ended(&parent.store()).unwrap());
+    assert_eq!(closure(&parent.store()).unwrap(), Some(Closure::Ended));
     assert!(!is_cached_now().await);
 }
 

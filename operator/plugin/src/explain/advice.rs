@@ -117,6 +117,7 @@ pub(super) fn on_predicate(predicate: Predicate) -> OnPredicate {
             "upgrade the database and run `kotoba upgrade finish`",
         ),
         Predicate::Splitting => ("partitions are being split", WAIT),
+        Predicate::Merging => ("partitions are being merged", WAIT),
         Predicate::PartitionsRefused => (
             "the partitions cannot be split as the spec asks",
             "correct spec.partitions, or give the disks more room",

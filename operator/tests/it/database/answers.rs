@@ -123,6 +123,11 @@ impl State {
             growth: (!self.cannot_scale).then(|| v1::GrowthStatus {
                 target_partition_count: self.founded_partitions() + self.splits_wanted,
                 lacks_disk_room: self.are_disks_cramped,
+                least_partition_count: if self.cannot_merge {
+                    0
+                } else {
+                    self.founded_partitions()
+                },
                 ..v1::GrowthStatus::default()
             }),
             scale: (!self.cannot_scale).then_some(v1::ScaleStatus {

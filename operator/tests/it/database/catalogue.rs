@@ -49,9 +49,11 @@ pub struct State {
     pub cluster_id: String,
     pub replication_factor: usize,
     pub is_factor_automatic: bool,
-    /// The partitions that splits have added, and those that they are to add in all.
+    /// The partitions that splits have added, and those that they are to add in all. Merges take them away again.
     pub splits_done: u32,
     pub splits_wanted: u32,
+    /// Its upgrade to the release that has merges is not finished.
+    pub cannot_merge: bool,
     /// The disks have no room for a split until replicas have been moved off them.
     pub are_disks_cramped: bool,
     pub is_count_automatic: bool,
@@ -167,10 +169,8 @@ impl State {
             None => {}
             Some(PartitionCount::AutomaticPartitionCount(_)) => self.is_count_automatic = true,
             Some(PartitionCount::FixedPartitionCount(count)) => {
-                assert!(
-                    count >= self.founded_partitions() + self.splits_done,
-                    "the partitions are to fall"
-                );
+                let least = self.founded_partitions() + if self.cannot_merge { self.splits_done } else { 0 };
+                assert!(count >= least, "the partitions are to fall below {least}");
                 (self.splits_wanted, self.is_count_automatic) = (count - self.founded_partitions(), false);
             }
         }

@@ -80,7 +80,8 @@ impl Database {
         state.move_off();
         state.are_disks_cramped &= state.moves_finished == 0;
         if !state.are_disks_cramped {
-            state.splits_done = state.splits_wanted.min(state.splits_done + 4);
+            let done = state.splits_done;
+            state.splits_done = state.splits_wanted.clamp(done.saturating_sub(4), done + 4);
         }
     }
 

@@ -13,7 +13,7 @@ async fn an_edit_doubles_the_partitions_with_progress_and_leaves_the_copies_alon
     assert_eq!(world.database.state().scalings, 0);
     for wrong in [8, 48] {
         world.edit_spec(|spec| spec["partitions"] = json!(wrong));
-        assert_stalled(&settle(&mut world).await, &["has 16", "can only double"]);
+        assert_stalled(&settle(&mut world).await, &["can only have 16 times a power of two"]);
     }
     world.edit_spec(|spec| spec["partitions"] = json!(64));
     let splitting = world.run_until(|status| reason(status, Balanced) == "Splitting").await;
@@ -24,6 +24,27 @@ async fn an_edit_doubles_the_partitions_with_progress_and_leaves_the_copies_alon
         (state.scalings, state.is_factor_automatic, state.is_count_automatic),
         (1, false, false)
     );
+}
+
+#[tokio::test]
+async fn a_lower_number_merges_with_progress_once_the_upgrade_is_finished() {
+    let mut world = World::new(json!({ "replicas": 3, "partitions": 16 }));
+    world.run_until_ready().await;
+    world.database.state().cannot_merge = true;
+    world.edit_spec(|spec| spec["partitions"] = json!(64));
+    world.run_until(|status| reason(status, Balanced) == "Splitting").await;
+    assert_eq!(world.run_until_ready().await.partitions.unwrap().total, 64);
+    world.edit_spec(|spec| spec["partitions"] = json!(16));
+    assert_stalled(
+        &settle(&mut world).await,
+        &["has 64", "can only double until its upgrade"],
+    );
+
+    world.database.state().cannot_merge = false;
+    let merging = world.run_until(|status| reason(status, Balanced) == "Merging").await;
+    let progress = message(&merging, Balanced);
+    assert!(progress.ends_with("partitions are being merged into 16"), "{progress}");
+    assert_eq!(world.run_until_ready().await.partitions.unwrap().total, 16);
 }
 
 #[tokio::test]

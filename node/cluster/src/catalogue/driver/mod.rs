@@ -19,8 +19,8 @@ use futures::future::BoxFuture;
 use kotoba_raft::Group;
 use kotoba_state::ids::{MemberId, PartitionId};
 use kotoba_state::meta::driver::{
-    Policy, elected_leaders, follow_leaders, next_member_steps, next_meta_step, next_read_replica_steps, next_removal,
-    next_split_step, next_step, place_leaders, report_diverged,
+    Policy, elected_leaders, follow_leaders, follow_the_partition, is_calm, next_growth_step, next_member_steps,
+    next_meta_step, next_read_replica_steps, next_removal, next_step, place_leaders, report_diverged,
 };
 use kotoba_state::meta::{Catalogue, Command};
 use observe::News;
@@ -53,6 +53,8 @@ pub struct Driver {
     pub observed: watch::Sender<Option<Arc<Observation>>>,
     /// Since when this member leads the meta group.
     pub leading_since: Instant,
+    /// Since when this member has led the meta group, and has seen the cluster calm in every pass.
+    pub calm_since: Instant,
     /// When each partition was last asked to hand over. No decision rests on it: it only keeps a request that is under way
     /// from being sent again, which would begin the election anew.
     pub transfers: Mutex<BTreeMap<PartitionId, Instant>>,
@@ -69,6 +71,7 @@ impl Driver {
                 let leading = leadership.borrow_and_update().leading;
                 if leading && !was_leading {
                     self.leading_since = Instant::now();
+                    self.calm_since = self.leading_since;
                 }
                 was_leading = leading;
                 if leading {
@@ -90,7 +93,7 @@ impl Driver {
     }
 
     /// Observes everything once, judges which members are silent where that is due, then takes the steps that are safe now.
-    async fn pass(&self, judges_health: bool) {
+    async fn pass(&mut self, judges_health: bool) {
         if self.meta.read_barrier().await.is_err() {
             self.observed.send_replace(None);
             return;
@@ -106,6 +109,9 @@ impl Driver {
         self.short.tell(observation.full_members(&catalogue));
         let observation = Arc::new(observation);
         self.observed.send_replace(Some(observation.clone()));
+        if !is_calm(&catalogue) || observation.members.values().any(|answer| answer.stopping) {
+            self.calm_since = Instant::now();
+        }
         if judges_health {
             self.watch_health(&catalogue, &observation).await;
         }
@@ -118,12 +124,7 @@ impl Driver {
         let steps = next_member_steps(&catalogue, observed, &policy).into_iter();
         let steps = steps.chain(next_step(&catalogue, observed));
         let steps = steps.chain(report_diverged(&catalogue, &observation.noted_digests(), policy.now_ms));
-        let steps = steps.chain(next_split_step(
-            &catalogue,
-            observed,
-            &observation.disks(),
-            policy.now_ms,
-        ));
+        let steps = steps.chain(next_growth_step(&catalogue, observed, &observation.disks(), &policy));
         let meta = observation.meta_view();
         let steps = steps.chain(next_read_replica_steps(&catalogue, observed, &meta, &policy));
         for action in steps.chain(place_leaders(&catalogue, observed, &meta, &policy)) {
@@ -139,11 +140,15 @@ impl Driver {
         }
     }
 
-    /// One step of the meta group's own membership; a removal or a change of region only where there is nothing else to do.
+    /// One step of the meta group's own membership; a removal or a change of its leader only where there is nothing else to do.
     async fn drive_meta(&self, catalogue: &Catalogue, observation: &Observation) {
         let meta = observation.meta_view();
         let removal = || next_removal(catalogue, &observation.partitions, &meta);
-        let transfer = || follow_leaders(catalogue, &observation.partitions, &meta, &self.policy(observation));
+        let transfer = || {
+            let policy = self.policy(observation);
+            follow_leaders(catalogue, &observation.partitions, &meta, &policy)
+                .or_else(|| follow_the_partition(catalogue, &meta, &policy))
+        };
         if let Some(action) = next_meta_step(catalogue, &meta).or_else(removal).or_else(transfer) {
             self.execute_on_meta(action).await;
         }
@@ -170,6 +175,7 @@ impl Driver {
             balance_leaders: self.membership.balance_leaders,
             gather_leaders: self.membership.gather_leaders,
             settled_after_ms: millis(self.membership.settled_after()),
+            has_been_calm: (self.membership.merge_after).is_some_and(|after| self.calm_since.elapsed() >= after),
             absent,
         }
     }

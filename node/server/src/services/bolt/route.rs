@@ -132,7 +132,13 @@ fn servers(driver: &Driver, own: &Own, catalogue: &Catalogue) -> Servers {
     let voting_in = |region: &str| list(&|member| !member.is_read_replica && member.region() == region);
     let home = row(own.meta_leader).filter(|_| catalogue.has_regions());
     let at_home = home.and_then(|leader| voting_in(leader.region())).unwrap_or(voting);
-    let with_all_leaders = list(&|member| Some(member.id) == own.meta_leader && catalogue.are_leaders_gathered());
+    // A meta leader without a copy of the only partition is about to hand over to a member that has one.
+    let is_idle = |member: MemberId| catalogue.keeps_one_partition() && catalogue.replicas_on(member) == 0;
+    let takes_writes = |member: &Member| match own.meta_leader {
+        Some(leader) if !is_idle(leader) => member.id == leader,
+        Some(_) | None => catalogue.keeps_one_partition() && !is_idle(member.id) && !member.is_read_replica,
+    };
+    let with_all_leaders = list(&|member| catalogue.are_leaders_gathered() && takes_writes(member));
     // The voting members behind one name are in several regions. Read replicas have a name for each region.
     let first_asked = dialled_member.or(behind_name.filter(|member| member.is_read_replica));
     let region = driver

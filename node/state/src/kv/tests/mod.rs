@@ -6,6 +6,7 @@ mod conditions;
 mod digests;
 mod known_ranges;
 mod laws;
+mod merging;
 mod model;
 mod one_phase;
 mod outcomes;

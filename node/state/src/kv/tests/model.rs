@@ -86,6 +86,7 @@ impl Model {
             | Command::SetChanges(_)
             | Command::Split(_)
             | Command::Receive(_)
+            | Command::ReceiveFrom { .. }
             | Command::Open(_)
             | Command::Batch(_)
             | Command::Purge(_) => {

@@ -20,7 +20,7 @@ const CLOSE_ENTRIES: u64 = 100;
 const HEARD_WITHIN_MS: u64 = 1_000;
 /// A leader is left alone for so long: elections that come often are no spread to be improved on, and what was transferred
 /// is not transferred again at once.
-const LED_AT_LEAST_MS: u64 = 3_000;
+pub(super) const LED_AT_LEAST_MS: u64 = 3_000;
 /// A member that leads so many more than another gives one up.
 const UNEVEN: usize = 2;
 

@@ -10,27 +10,30 @@ mod leaders;
 mod members;
 mod meta_group;
 mod moves;
+mod partition_count;
 mod read_replicas;
 mod regional_voters;
 mod regions;
+mod regroupings;
 mod removal;
-mod splits;
 mod upgrade;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use diverged::{NotedDigests, report_diverged};
+pub use gathered::follow_the_partition;
 pub use leaders::{balance_leaders, elected_leaders, place_leaders};
 pub use members::next_member_steps;
 pub use meta_group::{MetaAction, next_meta_step, zones_to_even_out};
 pub use moves::{Action, next_step, why_not_begin};
+pub use partition_count::{
+    DiskUse, Disks, is_calm, is_cramped, lowered_target, partitions_for_members, raised_target,
+    should_double_for_restore,
+};
 pub use read_replicas::{next_read_replica_steps, partitions_in_sync};
 pub use regions::{can_be_lost, follow_leaders};
+pub use regroupings::{check_room_for_count, next_growth_step, why_growth_waits};
 pub use removal::{is_drained, next_removal, why_member_waits};
-pub use splits::{
-    DiskUse, Disks, PARTITIONS_PER_MEMBER, check_room_to_double, is_cramped, next_split_step, should_double,
-    should_double_for_restore, why_splits_wait,
-};
 pub use upgrade::{Levels, Upgrade, upgrade};
 
 use crate::ids::{MemberId, PartitionId, ReplicaId};
@@ -93,6 +96,8 @@ pub struct Policy {
     pub gather_leaders: Option<bool>,
     /// Leaders return to an earlier region when its member has been alive for this long.
     pub settled_after_ms: u64,
+    /// The cluster has been [calm](is_calm) for so long that an automatic number of partitions may fall.
+    pub has_been_calm: bool,
     /// Members that did not answer when they were asked now, or hand over what they lead because their process ends: a
     /// leader given to one of them would have its group wait for an election.
     pub absent: BTreeSet<MemberId>,

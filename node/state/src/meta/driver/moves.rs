@@ -148,8 +148,8 @@ pub fn why_not_begin(catalogue: &Catalogue, row: &Move, view: Option<&LeaderView
     let Some(view) = view else {
         return Some(format!("partition {} has no leader that answers", row.partition));
     };
-    if catalogue.is_splitting(row.partition) {
-        return Some(format!("partition {} is being split", row.partition));
+    if catalogue.is_regrouping(row.partition) {
+        return Some(format!("partition {} is being split or merged", row.partition));
     }
     let old = row.from.and_then(|member| catalogue.replica_on(row.partition, member));
     if let Some(voter) = view.holds_up(old) {

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Group;
 use crate::ids::{MemberId, PartitionId, ReplicaId};
 use crate::meta::driver::{
-    Action, LeaderView, MetaAction, Observed, Policy, follow_leaders, next_member_steps, next_meta_step,
-    next_read_replica_steps, next_removal, next_step, place_leaders,
+    Action, LeaderView, MetaAction, Observed, Policy, follow_leaders, follow_the_partition, next_member_steps,
+    next_meta_step, next_read_replica_steps, next_removal, next_step, place_leaders,
 };
 use crate::meta::{Catalogue, Command, Health, MoveStep, Partition, ReplicaRole};
 
@@ -30,24 +30,42 @@ pub enum Step {
 
 impl Cluster {
     pub fn new(mut meta: Group, numbers: std::ops::RangeInclusive<u64>) -> Self {
-        let leaders = meta
-            .catalogue()
-            .partitions
-            .values()
-            .map(|partition| (partition.id, first_view(partition)))
-            .collect();
         for number in numbers {
             meta.add_member(number);
         }
         meta.apply(&Command::PlanRebalance { now_ms: 1 });
-        let group = first_meta_view(&meta.catalogue());
-        Cluster {
+        Cluster::of(meta)
+    }
+
+    pub fn of(meta: Group) -> Self {
+        let mut cluster = Cluster {
+            group: first_meta_view(&meta.catalogue()),
             meta,
-            leaders,
-            group,
+            leaders: BTreeMap::new(),
             policy: Policy::default(),
             down: BTreeSet::new(),
+        };
+        cluster.elect_children();
+        cluster
+    }
+
+    /// Gives each new partition a leader, and forgets the partitions that have ended.
+    pub fn elect_children(&mut self) {
+        let partitions = self.meta.catalogue().partitions;
+        self.leaders.retain(|id, _| partitions.contains_key(id));
+        for (id, partition) in &partitions {
+            self.leaders.entry(*id).or_insert_with(|| first_view(partition));
         }
+    }
+
+    /// Adds a member that is a learner of the meta group.
+    pub fn add_member(&mut self, number: u64) -> MemberId {
+        let member = self.meta.add_member(number);
+        let replica = self.meta.catalogue().members[&member].meta_replica;
+        self.group.learners.insert(replica);
+        self.group.matched.insert(replica, self.group.last_log_index);
+        self.group.silent_ms.insert(replica, 10);
+        member
     }
 
     /// Five members, balanced.
@@ -62,6 +80,7 @@ impl Cluster {
         let (catalogue, observed) = (self.meta.catalogue(), self.observed());
         let meta = next_meta_step(&catalogue, &self.group).or_else(|| next_removal(&catalogue, &observed, &self.group));
         let meta = meta.or_else(|| follow_leaders(&catalogue, &observed, &self.group, &self.policy));
+        let meta = meta.or_else(|| follow_the_partition(&catalogue, &self.group, &self.policy));
         let mut members = next_member_steps(&catalogue, &observed, &self.policy);
         members.extend(next_read_replica_steps(
             &catalogue,
@@ -375,7 +394,9 @@ impl Cluster {
 }
 
 fn first_view(partition: &Partition) -> LeaderView {
-    let voters: BTreeSet<ReplicaId> = partition.replicas.keys().copied().collect();
+    let replicas = partition.replicas.iter();
+    let voting = replicas.filter(|(_, replica)| replica.role == ReplicaRole::Voter);
+    let voters: BTreeSet<ReplicaId> = voting.map(|(id, _)| *id).collect();
     LeaderView {
         member: MemberId(1),
         replica: *voters.first().unwrap(),

@@ -4,13 +4,13 @@ use super::Group;
 use super::cluster::Cluster;
 use crate::ids::MemberId;
 use crate::meta::driver::{
-    Action, DiskUse, Disks, next_split_step, should_double, should_double_for_restore, why_splits_wait,
+    Action, DiskUse, Disks, Policy, next_growth_step, raised_target, should_double_for_restore, why_growth_waits,
 };
-use crate::meta::{Answer, Command, GrowthCommand, PartitionCount, ReplicationFactor};
+use crate::meta::{Answer, Catalogue, Command, GrowthCommand, PartitionCount, ReplicationFactor};
 
 const GIB: u64 = 1 << 30;
 
-fn grow(group: &mut Group, command: GrowthCommand) -> Answer {
+pub(super) fn grow(group: &mut Group, command: GrowthCommand) -> Answer {
     group.apply(&Command::Grow(command))
 }
 
@@ -18,7 +18,7 @@ fn fixed(count: u32) -> GrowthCommand {
     GrowthCommand::SetCount(PartitionCount::Fixed(count))
 }
 
-fn disks(group: &Group, data_bytes: u64, available_bytes: u64) -> Disks {
+pub(super) fn disks(group: &Group, data_bytes: u64, available_bytes: u64) -> Disks {
     let disk = DiskUse {
         data_bytes,
         available_bytes,
@@ -32,8 +32,16 @@ fn disks(group: &Group, data_bytes: u64, available_bytes: u64) -> Disks {
         .collect()
 }
 
+fn should_double(catalogue: &Catalogue, disks: &Disks) -> bool {
+    raised_target(catalogue, disks).is_some()
+}
+
 fn next(cluster: &Cluster, disks: &Disks) -> Option<Command> {
-    match next_split_step(&cluster.meta.catalogue(), &cluster.observed(), disks, 1_000_000)? {
+    let policy = Policy {
+        now_ms: 1_000_000,
+        ..Policy::default()
+    };
+    match next_growth_step(&cluster.meta.catalogue(), &cluster.observed(), disks, &policy)? {
         Action::Propose(command) => Some(command),
         other => panic!("{other:?}"),
     }
@@ -74,10 +82,11 @@ fn splits_run_two_at_a_time_on_the_members_of_their_parents_and_a_rebalance_foll
             assert_eq!(cluster.meta.apply(&begin), Answer::Done);
         }
         let before = cluster.meta.catalogue();
-        assert!(before.splits().count() <= 2 && before.partition_count() == count);
-        let (parent, split) = before.splits().next().unwrap();
+        assert!(before.regroupings().count() <= 2 && before.partition_count() == count);
+        let split = before.regroupings().next().unwrap();
+        let parent = split.parents[0];
         for _ in 0..2 {
-            grow(&mut cluster.meta, GrowthCommand::FinishSplit(split.attempt()));
+            grow(&mut cluster.meta, GrowthCommand::Finish(split.attempt()));
         }
         let after = cluster.meta.catalogue();
         assert!(after.layout().has_ended(parent));
@@ -101,12 +110,12 @@ fn a_drain_cancels_a_split_whose_children_never_come_back_and_a_small_disk_preve
     grow(&mut cluster.meta, fixed(2 * count));
     let small = disks(&cluster.meta, 100 * GIB, GIB);
     assert_eq!(next(&cluster, &small), None);
-    let reason = why_splits_wait(&cluster.meta.catalogue(), &cluster.observed(), &small, 0).unwrap();
+    let reason = why_growth_waits(&cluster.meta.catalogue(), &cluster.observed(), &small, 0).unwrap();
     assert!(reason.contains("no room for a split"), "{reason}");
 
     let begin = next(&cluster, &roomy).unwrap();
     cluster.meta.apply(&begin);
-    let split = cluster.meta.catalogue().splits().next().unwrap().1.clone();
+    let split = cluster.meta.catalogue().regroupings().next().unwrap().clone();
     let (attempt, member) = (
         split.attempt(),
         split.children[0].replicas.values().next().unwrap().member,
@@ -119,12 +128,14 @@ fn a_drain_cancels_a_split_whose_children_never_come_back_and_a_small_disk_preve
         next(&cluster, &roomy),
         Some(Command::Grow(GrowthCommand::AskToCancel(attempt)))
     );
-    grow(&mut cluster.meta, GrowthCommand::DropSplit { attempt, now_ms: 1 });
+    grow(&mut cluster.meta, GrowthCommand::Drop { attempt, now_ms: 1 });
     cluster.meta.apply(&Command::CancelDrain { member });
     cluster.meta.apply(&begin);
-    grow(&mut cluster.meta, GrowthCommand::FinishSplit(attempt));
+    grow(&mut cluster.meta, GrowthCommand::Finish(attempt));
     let catalogue = cluster.meta.catalogue();
-    assert!(catalogue.splits().next().unwrap().1.attempt() > attempt && catalogue.partitions.len() == count as usize);
+    assert!(
+        catalogue.regroupings().next().unwrap().attempt() > attempt && catalogue.partitions.len() == count as usize
+    );
 }
 
 #[test]

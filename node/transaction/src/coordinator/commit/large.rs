@@ -11,7 +11,7 @@ use kotoba_state::kv::{Prepare, PrepareAnswer, Push, TxnHead};
 use tokio::sync::Semaphore;
 
 use super::{Part, refused, refused_call};
-use crate::coordinator::{CommitError, Transaction};
+use crate::coordinator::{CommitError, Transaction, Writes};
 use crate::message::{Reply, Request};
 use crate::routing::{home_slot, partition_of_key};
 
@@ -36,6 +36,14 @@ impl Transaction<'_> {
         };
         self.read_keys
             .is_some_and(|keys| keys > READ_KEYS_OF_ONE_ENTRY || parts.values().any(writes_much))
+    }
+
+    /// Returns whether the transaction is large under some layout.
+    pub(super) fn may_be_large(&self, writes: &Writes) -> bool {
+        let writes_much = writes.writes.len() + writes.conditions.len() > PIECES_OF_ONE_ENTRY * PIECE_KEYS
+            || writes.size_bytes() > PIECES_OF_ONE_ENTRY * PIECE_BYTES;
+        self.read_keys
+            .is_some_and(|keys| keys > READ_KEYS_OF_ONE_ENTRY || writes_much)
     }
 
     pub(super) async fn commit_in_pieces(

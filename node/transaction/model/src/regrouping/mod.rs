@@ -1,14 +1,30 @@
-//! A model of a split beside the commit protocol. Every router may use the old layout at any time, and the new one once it is
-//! published, so a coordinator, a primary and an asker can all differ.
+//! A model of a split or a merge beside the commit protocol. Every router may use the old layout at any time, and the new one once
+//! it is published, so a coordinator, a primary and an asker can all differ.
+//!
+//! This file has the transactions. `steps.rs` has the steps of splits and merges, and `scenarios.rs` what is checked.
+
+mod scenarios;
+mod steps;
 
 use std::collections::{HashMap, VecDeque};
 
-/// The keys 0 and 1 lie in the lower and the upper half of the parent. Key 2 lies in another partition.
+pub use scenarios::{check_merges, check_splits};
+use steps::Rounds;
+
+/// The keys 0 and 1 lie in the lower and the upper half of one range of slots. Key 2 lies in another partition.
 const KEYS: usize = 3;
 const TXNS: usize = 2;
-const PARENT: usize = 0;
-const CHILDREN: [usize; 2] = [1, 2];
+const WHOLE: usize = 0;
+const HALVES: [usize; 2] = [1, 2];
 const OTHER: usize = 3;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    /// The whole is the parent, and the halves are the children.
+    Split,
+    /// The halves are the parents. The lower one is the first parent, and the upper one is frozen.
+    Merge,
+}
 
 /// A rule of the design that a mutation leaves out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,20 +39,19 @@ enum Rule {
     EndedRefusesCommands,
     ChildrenServeAfterEnd,
     ResolverAsksChildren,
+    FreezeNeedsNoIntent,
+    FreezeNeedsEmptyQueue,
+    FrozenRefusesReads,
+    FrozenRefusesRefreshes,
+    FrozenRefusesCommands,
+    FrozenRefusesClosing,
+    EndNeedsCurrentRound,
+    EndNeedsFrozenParents,
+    OnlyFirstParentThaws,
+    LateThawSparesLaterRounds,
+    RecordFloorIsMaximum,
+    VersionFloorIsMaximum,
 }
-
-const RULES: [Rule; 10] = [
-    Rule::EndNeedsNoIntent,
-    Rule::EndNeedsEmptyQueue,
-    Rule::WritesAreQueued,
-    Rule::RecordsAreCopied,
-    Rule::ReadsCheckEnd,
-    Rule::RefreshChecksEnd,
-    Rule::RefreshNamesPartition,
-    Rule::EndedRefusesCommands,
-    Rule::ChildrenServeAfterEnd,
-    Rule::ResolverAsksChildren,
-];
 
 /// The first written key is the primary.
 #[derive(Clone, Copy, Debug)]
@@ -45,19 +60,17 @@ struct Program {
     writes: &'static [usize],
 }
 
-const fn program(reads: &'static [usize], writes: &'static [usize]) -> Program {
-    Program { reads, writes }
+/// What happens beside the transactions of a scenario. Each of these multiplies the states, so a scenario has only one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Extra {
+    Nothing,
+    /// Partitions close timestamps, and a transaction that only reads asks followers.
+    ClosedReads,
+    /// Partitions raise their version floors, and drop old versions.
+    Collection,
+    /// A coordinator loses the answer to its commit, and asks the primary later.
+    LostAnswers,
 }
-
-const SCENARIOS: [[Program; TXNS]; 7] = [
-    [program(&[], &[0, 1]), program(&[0, 1], &[])],
-    [program(&[], &[0, 2]), program(&[2, 0], &[])],
-    [program(&[], &[2, 1]), program(&[1, 2], &[])],
-    [program(&[1], &[2]), program(&[2], &[1])],
-    [program(&[0], &[1]), program(&[1], &[0])],
-    [program(&[1], &[2, 0]), program(&[], &[1])],
-    [program(&[1, 2], &[1, 2]), program(&[2, 1], &[2, 1])],
-];
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 enum Record {
@@ -76,6 +89,11 @@ struct Partition {
     intents: [Option<usize>; KEYS],
     latches: [Option<usize>; KEYS],
     records: [Record; TXNS],
+    closed: u8,
+    /// Snapshots below it are refused.
+    version_floor: u8,
+    /// For each key, the snapshot below which its versions are missing.
+    collected: [u8; KEYS],
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -90,6 +108,8 @@ enum Phase {
     Commit,
     Resolve,
     Forget,
+    /// The coordinator has lost the answer to its commit, and aborts the transaction if the primary knows nothing of it.
+    Ask,
     Done,
 }
 
@@ -100,12 +120,14 @@ struct Txn {
     commit_ts: u8,
     has_new_layout: bool,
     is_committed: bool,
+    is_reported_as_aborted: bool,
+    has_read_collected_key: bool,
     /// The commit timestamp of the version that was read, or 0 for the initial value.
     seen: [Option<u8>; KEYS],
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-enum Split {
+enum Stage {
     #[default]
     NotBegun,
     Sending,
@@ -118,23 +140,19 @@ struct State {
     partitions: [Partition; 4],
     txns: [Txn; TXNS],
     clock: u8,
-    split: Split,
+    /// The stage in the log of the only or the first parent.
+    stage: Stage,
+    rounds: Rounds,
     /// For each half, whether the parent has something that the child lacks.
     queued: [bool; 2],
     is_published: bool,
 }
 
 struct Model {
+    kind: Kind,
     programs: [Program; TXNS],
+    extra: Extra,
     without: Option<Rule>,
-}
-
-fn owner(key: usize, has_new_layout: bool) -> usize {
-    match CHILDREN.get(key) {
-        None => OTHER,
-        Some(child) if has_new_layout => *child,
-        Some(_) => PARENT,
-    }
 }
 
 impl State {
@@ -142,8 +160,8 @@ impl State {
         if self.is_published { &[false, true] } else { &[false] }
     }
 
-    fn has_ended(&self, partition: usize) -> bool {
-        partition == PARENT && self.split == Split::Ended
+    fn is_frozen(&self, partition: usize) -> bool {
+        partition == HALVES[1] && self.rounds.frozen_in.is_some()
     }
 
     fn commits_in(&self, partition: usize, key: usize) -> impl Iterator<Item = u8> + '_ {
@@ -173,12 +191,38 @@ impl Model {
         self.without != Some(rule)
     }
 
+    fn owner(&self, key: usize, has_new_layout: bool) -> usize {
+        match HALVES.get(key) {
+            None => OTHER,
+            Some(half) if has_new_layout == (self.kind == Kind::Split) => *half,
+            Some(_) => WHOLE,
+        }
+    }
+
+    fn is_parent(&self, partition: usize) -> bool {
+        (0..HALVES.len()).any(|key| self.owner(key, false) == partition)
+    }
+
+    fn has_ended(&self, state: &State, partition: usize) -> bool {
+        partition == self.owner(0, false) && state.stage == Stage::Ended
+    }
+
+    /// Returns whether a partition refuses a request under the first rule if it has ended, or under the second if it is frozen.
+    fn refuses_under(&self, state: &State, partition: usize, [if_ended, if_frozen]: [Rule; 2]) -> bool {
+        self.has_ended(state, partition) && self.has(if_ended) || state.is_frozen(partition) && self.has(if_frozen)
+    }
+
     fn refuses(&self, state: &State, partition: usize) -> bool {
-        state.has_ended(partition) && self.has(Rule::EndedRefusesCommands)
+        self.refuses_under(state, partition, [Rule::EndedRefusesCommands, Rule::FrozenRefusesCommands])
+    }
+
+    /// The floors of such a parent stand still. The upper parent of a merge still sends after the first one has ended.
+    fn is_sending(&self, state: &State, partition: usize) -> bool {
+        self.is_parent(partition) && matches!(state.stage, Stage::Sending | Stage::Ended)
     }
 
     fn queue(&self, state: &mut State, partition: usize, key: usize) {
-        if partition == PARENT && state.split == Split::Sending && self.has(Rule::WritesAreQueued) {
+        if self.is_sending(state, partition) && self.has(Rule::WritesAreQueued) {
             state.queued[key] = true;
         }
     }
@@ -205,50 +249,45 @@ impl Model {
                 next.extend(self.ask(*state, partition, key, *has_new_layout).map(|after| (label(), after)));
             }
         }
-        self.split_steps(state, &mut next);
+        self.regrouping_steps(state, &mut next);
+        for partition in (0..OTHER).filter(|partition| self.is_parent(*partition) || state.is_published) {
+            let label = || format!("partition {partition}: {:?}", self.extra);
+            next.extend(self.maintain(*state, partition).map(|after| (label(), after)));
+        }
         next
     }
 
-    fn split_steps(&self, state: &State, next: &mut Vec<(String, State)>) {
-        let mut add = |label: &str, after: State| next.push((label.to_owned(), after));
-        let with = |split| State { split, ..*state };
-        if state.split == Split::NotBegun {
-            add("begin", State { queued: [true; 2], ..with(Split::Sending) });
-        }
-        if state.split == Split::Sending {
-            add("cancel", with(Split::Cancelled));
-            for half in (0..2).filter(|half| state.queued[*half]) {
-                add("copy", self.copy(*state, half));
+    /// Closes the newest timestamp, or collects the versions below it.
+    fn maintain(&self, mut state: State, partition: usize) -> Option<State> {
+        let refuses = self.refuses_under(&state, partition, [Rule::EndedRefusesCommands, Rule::FrozenRefusesClosing]);
+        match self.extra {
+            Extra::ClosedReads if !refuses => state.partitions[partition].closed = state.clock,
+            Extra::Collection if !self.is_sending(&state, partition) => {
+                state.partitions[partition].version_floor = state.clock;
+                state.partitions[partition].collected = [state.clock; KEYS];
             }
-            let is_sent = state.queued == [false; 2] || !self.has(Rule::EndNeedsEmptyQueue);
-            let is_clear = state.partitions[PARENT].intents == [None; KEYS] || !self.has(Rule::EndNeedsNoIntent);
-            if is_sent && is_clear {
-                add("end", with(Split::Ended));
-            }
+            Extra::Nothing | Extra::ClosedReads | Extra::Collection | Extra::LostAnswers => return None,
         }
-        let is_early = state.split == Split::Sending && state.queued == [false; 2];
-        if state.split == Split::Ended || is_early && !self.has(Rule::ChildrenServeAfterEnd) {
-            add("publish", State { is_published: true, ..*state });
-        }
+        Some(state)
     }
 
-    fn copy(&self, mut state: State, half: usize) -> State {
-        let parent = state.partitions[PARENT];
-        let child = &mut state.partitions[CHILDREN[half]];
-        child.versions[half] = parent.versions[half];
-        for txn in (0..TXNS).filter(|txn| self.programs[*txn].writes.first() == Some(&half)) {
-            if self.has(Rule::RecordsAreCopied) {
-                child.records[txn] = parent.records[txn];
-            }
+    /// Returns whether a read can be answered now.
+    fn may_read(&self, state: &State, txn: usize, partition: usize, key: usize) -> bool {
+        let own = state.partitions[partition];
+        let start_ts = state.txns[txn].start_ts;
+        if own.intents[key].is_some() || start_ts < own.version_floor {
+            return false;
         }
-        state.queued[half] = false;
-        state
+        if self.extra == Extra::ClosedReads && self.programs[txn].writes.is_empty() {
+            return start_ts <= own.closed;
+        }
+        own.latches[key].is_none() && !self.refuses_under(state, partition, [Rule::ReadsCheckEnd, Rule::FrozenRefusesReads])
     }
 
     /// A leader that has met an intent asks the primary, and rolls the transaction back if it has no outcome.
     fn ask(&self, mut state: State, partition: usize, key: usize, has_new_layout: bool) -> Option<State> {
         let txn = state.partitions[partition].intents[key]?;
-        let primary = owner(self.programs[txn].writes[0], has_new_layout);
+        let primary = self.owner(self.programs[txn].writes[0], has_new_layout);
         if self.refuses(&state, primary) || self.refuses(&state, partition) {
             return None;
         }
@@ -267,7 +306,7 @@ impl Model {
     /// `has_new_layout` is the layout of whichever router takes this step.
     fn step(&self, mut state: State, txn: usize, has_new_layout: bool) -> Option<State> {
         let (Program { reads, writes }, own) = (self.programs[txn], state.txns[txn]);
-        let place = |key: usize| owner(key, own.has_new_layout);
+        let place = |key: usize| self.owner(key, own.has_new_layout);
         let primary = writes.first().map_or(OTHER, |key| place(*key));
         let secondary = writes.iter().copied().find(|key| place(*key) != primary);
         let at_primary = || reads.iter().chain(writes).copied().filter(|key| place(*key) == primary);
@@ -283,11 +322,11 @@ impl Model {
                 Phase::Prepare
             }
             Phase::Read(done) => {
-                let (key, partition) = (reads[done], owner(reads[done], has_new_layout));
-                let Partition { intents, latches, .. } = state.partitions[partition];
-                if intents[key].or(latches[key]).is_some() || state.has_ended(partition) && self.has(Rule::ReadsCheckEnd) {
+                let (key, partition) = (reads[done], self.owner(reads[done], has_new_layout));
+                if !self.may_read(&state, txn, partition, key) {
                     return None;
                 }
+                state.txns[txn].has_read_collected_key |= own.start_ts < state.partitions[partition].collected[key];
                 let visible = state.commits_in(partition, key).filter(|commit_ts| *commit_ts <= own.start_ts);
                 state.txns[txn].seen[key] = Some(visible.max().unwrap_or(0));
                 Phase::Read(done + 1)
@@ -318,16 +357,17 @@ impl Model {
             Phase::Refresh(done) => {
                 let key = reads[done];
                 // Without the rule, the primary's leader routes the parent's first slot by its own layout.
-                let by_first_slot = place(key) == PARENT && !self.has(Rule::RefreshNamesPartition);
-                let partition = if by_first_slot { owner(0, has_new_layout) } else { place(key) };
-                let fails = state.has_ended(partition) && self.has(Rule::RefreshChecksEnd)
+                let by_first_slot = self.is_parent(place(key)) && !self.has(Rule::RefreshNamesPartition);
+                let partition = if by_first_slot { self.owner(0, has_new_layout) } else { place(key) };
+                let fails = self.refuses_under(&state, partition, [Rule::RefreshChecksEnd, Rule::FrozenRefusesRefreshes])
                     || state.partitions[partition].latches[key].is_some()
                     || state.conflicts(txn, partition, key, own.commit_ts);
                 if fails { Phase::Done } else { Phase::Refresh(done + 1) }
             }
             Phase::Commit => {
                 let is_open = state.partitions[primary].records[txn] == Record::Absent && !self.refuses(&state, primary);
-                if !is_open || at_primary().any(|key| state.conflicts(txn, primary, key, u8::MAX)) {
+                let is_closed = own.commit_ts <= state.partitions[primary].closed;
+                if !is_open || is_closed || at_primary().any(|key| state.conflicts(txn, primary, key, u8::MAX)) {
                     return Some(state.with_phase(txn, Phase::Done));
                 }
                 for key in writes.iter().filter(|key| place(**key) == primary) {
@@ -338,8 +378,8 @@ impl Model {
                 if secondary.is_some() { Phase::Resolve } else { Phase::Done }
             }
             Phase::Resolve => {
-                let (key, partition) = (secondary?, owner(secondary?, has_new_layout));
-                if state.has_ended(partition) && self.has(Rule::ResolverAsksChildren) {
+                let (key, partition) = (secondary?, self.owner(secondary?, has_new_layout));
+                if self.refuses_under(&state, partition, [Rule::ResolverAsksChildren; 2]) {
                     return None;
                 }
                 if !self.refuses(&state, partition) && state.partitions[partition].intents[key] == Some(txn) {
@@ -349,12 +389,19 @@ impl Model {
                 Phase::Forget
             }
             Phase::Forget => {
-                let partition = owner(writes[0], has_new_layout);
-                // The floors of a parent stand still while it sends.
-                if self.refuses(&state, partition) || partition == PARENT && state.split == Split::Sending {
+                let partition = self.owner(writes[0], has_new_layout);
+                if self.refuses(&state, partition) || self.is_sending(&state, partition) {
                     return None;
                 }
                 state.partitions[partition].records[txn] = Record::Gone;
+                if self.extra == Extra::LostAnswers { Phase::Ask } else { Phase::Done }
+            }
+            Phase::Ask => {
+                let partition = self.owner(writes[0], has_new_layout);
+                if self.refuses(&state, partition) {
+                    return None;
+                }
+                state.txns[txn].is_reported_as_aborted = state.partitions[partition].records[txn] == Record::Absent;
                 Phase::Done
             }
             Phase::Done => return None,
@@ -363,10 +410,16 @@ impl Model {
     }
 
     fn violation(&self, state: &State) -> Option<&'static str> {
+        if state.txns.iter().any(|txn| txn.has_read_collected_key) {
+            return Some("a read has missed a collected version");
+        }
+        if state.txns.iter().any(|txn| txn.is_committed && txn.is_reported_as_aborted) {
+            return Some("a committed transaction is reported as aborted");
+        }
         for writer in (0..TXNS).filter(|writer| state.txns[*writer].is_committed) {
             let commit_ts = state.txns[writer].commit_ts;
             for key in self.programs[writer].writes {
-                let partition = state.partitions[owner(*key, state.is_published || state.split == Split::Ended)];
+                let partition = state.partitions[self.owner(*key, state.is_published || state.stage == Stage::Ended)];
                 if !partition.versions[*key][writer] && partition.intents[*key] != Some(writer) {
                     return Some("a committed write is lost");
                 }
@@ -385,14 +438,14 @@ impl Model {
     fn search(&self) -> Result<usize, String> {
         let mut origins = HashMap::from([(State::default(), None::<(String, State)>)]);
         let mut open = VecDeque::from([State::default()]);
-        let mut commits_after_split = false;
+        let mut commits_in_child = false;
         while let Some(state) = open.pop_front() {
             if let Some(violation) = self.violation(&state) {
                 let steps = std::iter::successors(origins[&state].as_ref(), |(_, before)| origins[before].as_ref());
                 let trace = steps.fold(String::new(), |later, (label, _)| format!("\n    {label}{later}"));
                 return Err(format!("{violation}:{trace}"));
             }
-            commits_after_split |= state.txns.iter().any(|txn| txn.is_committed && txn.has_new_layout);
+            commits_in_child |= state.txns.iter().any(|txn| txn.is_committed && txn.has_new_layout);
             for (label, after) in self.successors(&state) {
                 origins.entry(after).or_insert_with(|| {
                     open.push_back(after);
@@ -400,22 +453,6 @@ impl Model {
                 });
             }
         }
-        commits_after_split.then_some(origins.len()).ok_or("nothing commits after the split".to_owned())
+        commits_in_child.then_some(origins.len()).ok_or("nothing commits in a child".to_owned())
     }
-}
-
-/// Checks every scenario, and then that leaving out any rule gives a counterexample.
-pub fn check() -> bool {
-    let mut passed = true;
-    for programs in SCENARIOS {
-        let outcome = Model { programs, without: None }.search();
-        passed &= outcome.is_ok();
-        println!("{programs:?}: {}", outcome.map_or_else(|trace| trace, |states| format!("{states} states")));
-    }
-    for rule in RULES {
-        let found = SCENARIOS.into_iter().find_map(|programs| Model { programs, without: Some(rule) }.search().err());
-        passed &= found.is_some();
-        println!("without {rule:?}: {}", found.as_deref().and_then(|trace| trace.split(':').next()).unwrap_or("NOT DETECTED"));
-    }
-    passed
 }

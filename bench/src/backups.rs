@@ -12,7 +12,7 @@ use tokio::time::{Duration, sleep};
 
 use crate::changes::quantile_ms;
 use crate::goals::Bound::{AtLeast, AtMost};
-use crate::members::Members;
+use crate::members::{DEFAULT_PARTITIONS, Members};
 use crate::operation::VALUE_BYTES;
 use crate::peer::MEMBERS;
 use crate::peer::kotoba::{PARTITIONS, edge, execute, node, shared, two_of};
@@ -31,7 +31,7 @@ const BEFORE_CHECKPOINTS: Duration = Duration::from_secs(25);
 /// Every replica has a checkpoint in this time.
 const WITH_CHECKPOINTS: Duration = Duration::from_secs(40);
 const FOLDER_IN_MEMORY: &str = "/dev/shm";
-const RESTORED_INTO: (usize, u32) = (5, 64);
+const MEMBERS_OF_RESTORED: usize = 5;
 
 const IDLE: &str = "1. backup without clients";
 const RATE: &str = "MiB/s";
@@ -40,6 +40,9 @@ const AT_FIRST: &str = "1. no backup, before the first checkpoint";
 const WITHOUT: &str = "2. no backup";
 const BESIDE: &str = "3. backup to the members' disk";
 const BESIDE_IN_MEMORY: &str = "4. backup to memory";
+const WITHOUT_ON_FIVE: &str = "5. five members, no backup";
+const BESIDE_ON_FIVE: &str = "6. five members, backup to their disk";
+const OF_FIVE: &str = "6. backup of five members with the writer";
 
 /// The page shows this goal among its headline figures.
 pub const WRITE_LATENCY_GOAL: &str = "p99 write latency during a backup, relative to no backup";
@@ -58,9 +61,8 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
          A writer then sends {PER_S} creates and {PER_S} edges per second at a fixed rate. It runs for \
          {BEFORE_CHECKPOINTS:?} before the first checkpoint, for {WITH_CHECKPOINTS:?} more without a backup, and \
          during two backups. The goal compares row 3 with the better of rows 1 and 2. The backup on the disk is \
-         then restored into {} members with {} partitions, and a backup of the restored cluster must have the \
-         same digest.",
-        RESTORED_INTO.0, RESTORED_INTO.1
+         then restored into {MEMBERS_OF_RESTORED} members with the defaults, and a backup of the restored cluster \
+         must have the same digest. The writer then runs there, without a backup and during one."
     );
     let p99 = |row| writer.value(row, u64::from(2 * PER_S), P99);
     let quiet = p99(AT_FIRST).zip(p99(WITHOUT)).map(|(first, later)| first.min(later));
@@ -73,10 +75,22 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
             AtLeast(50.0),
             runs.value(IDLE, NODES, RATE),
         )
-        .goal(WRITE_LATENCY_GOAL, AtMost(3.0), ratio))
+        .goal(WRITE_LATENCY_GOAL, AtMost(3.0), ratio)
+        .goal(
+            "MiB per second of a backup of five members beside the writer",
+            AtLeast(20.0),
+            runs.value(OF_FIVE, NODES, RATE),
+        )
+        .goal(
+            "p99 write latency during that backup, relative to no backup",
+            AtMost(3.0),
+            p99(BESIDE_ON_FIVE)
+                .zip(p99(WITHOUT_ON_FIVE))
+                .map(|(beside, quiet)| beside / quiet),
+        ))
 }
 
-async fn round(settings: &Settings, runs: &mut Table, writer: &mut Table) -> Result<()> {
+async fn round(settings: &Settings, runs: &mut Table, latencies: &mut Table) -> Result<()> {
     let folder = TempDir::new_in(&settings.data_dir)?;
     let store = folder.path().to_str().context("the data folder has no name in UTF-8")?;
     let source = Members::start(settings, MEMBERS, PARTITIONS).await?;
@@ -98,7 +112,7 @@ async fn round(settings: &Settings, runs: &mut Table, writer: &mut Table) -> Res
     let mut writer = Writer {
         members: &source,
         nodes: shared(&ids).into(),
-        table: writer,
+        table: latencies,
     };
     writer.measure(AT_FIRST, sleep(BEFORE_CHECKPOINTS)).await?;
     writer.measure(WITHOUT, sleep(WITH_CHECKPOINTS)).await?;
@@ -109,15 +123,27 @@ async fn round(settings: &Settings, runs: &mut Table, writer: &mut Table) -> Res
     let arguments = ["backup", "create", &in_memory.path().to_string_lossy()];
     let backup = run(&source, &arguments, "4. backup with the writer, to memory", runs);
     writer.measure(BESIDE_IN_MEMORY, backup).await??;
+    drop(writer);
     drop(source);
 
-    let target = Members::start(settings, RESTORED_INTO.0, RESTORED_INTO.1).await?;
+    let target = Members::start(settings, MEMBERS_OF_RESTORED, DEFAULT_PARTITIONS).await?;
     run(&target, &["restore", store], "5. restore", runs).await?;
     let again: Value = serde_json::from_str(&target.kotoba(&["backup", "create", store, "-o", "json"]).await?)?;
     ensure!(
         again["digest"].is_string() && again["digest"] == made["digest"],
         "{made} was restored as {again}"
     );
+
+    sleep(SETTLED_AFTER).await;
+    let mut writer = Writer {
+        members: &target,
+        nodes: shared(&ids).into(),
+        table: latencies,
+    };
+    writer.measure(WITHOUT_ON_FIVE, sleep(BEFORE_CHECKPOINTS)).await?;
+    let arguments = ["backup", "create", store];
+    let backup = run(&target, &arguments, OF_FIVE, runs);
+    writer.measure(BESIDE_ON_FIVE, backup).await??;
     Ok(())
 }
 

@@ -22,6 +22,8 @@ pub enum Part {
     Restart,
     /// Cypher reads and the estimated capacity of a cluster that grows from three members to five and to nine
     Members,
+    /// What writes cost after three members have become five, also with one partition, and three again
+    Scaling,
     /// The estimated capacity of five members with five copies, and of three members with two read replicas
     Copies,
     /// The time and disk space of a first and an ordinary and reads with a small cache, compared with Neo4j
@@ -82,7 +84,13 @@ impl Part {
     ];
 
     /// The figures of these parts are not committed.
-    pub const CHECKS: [Part; 4] = [Part::Bulk, Part::Neighbours, Part::Applications, Part::Restart];
+    pub const CHECKS: [Part; 5] = [
+        Part::Bulk,
+        Part::Neighbours,
+        Part::Applications,
+        Part::Restart,
+        Part::Scaling,
+    ];
 
     /// Returns the version of Neo4j with which the part compares KotobaDB, if it uses Neo4j.
     pub fn neo4j_version(self) -> Option<&'static str> {
@@ -97,6 +105,7 @@ impl Part {
             | Part::Writers => Some(neo4j::VERSION),
             Part::Algorithms => Some(algorithms::NEO4J_VERSION),
             Part::Members
+            | Part::Scaling
             | Part::Copies
             | Part::Creates
             | Part::Failover
@@ -130,6 +139,7 @@ impl Part {
             Part::Applications => applications::measure(settings).await,
             Part::Restart => workload::restart::measure(settings).await,
             Part::Members => workload::members::measure(settings).await,
+            Part::Scaling => workload::scaling::measure(settings).await,
             Part::Copies => workload::copies::measure(settings).await,
             Part::FirstLoad => workload::first_load::measure(settings).await,
             Part::BeyondMemory => workload::beyond_memory::measure(settings).await,

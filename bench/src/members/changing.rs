@@ -50,12 +50,33 @@ impl Members {
             };
             self.join(ports).await?;
         }
+        let has_enough = |status: &GetStatusResponse| {
+            let is_automatic = status.growth.as_ref().is_some_and(|growth| growth.is_automatic);
+            !is_automatic || status.partitions.len() > count
+        };
+        self.wait_for_partitions(has_enough).await
+    }
+
+    /// Waits until the cluster has merged its partitions into one.
+    pub async fn wait_until_merged(&self) -> Result<()> {
+        self.wait_for_partitions(|status| status.partitions.len() == 1).await
+    }
+
+    async fn wait_for_partitions(&self, are_wanted: impl Fn(&GetStatusResponse) -> bool) -> Result<()> {
         let begin = Instant::now();
-        let partitions = (2 * count).next_power_of_two();
-        while self.status().await?.partitions.len() < partitions {
+        loop {
+            let status = self.status().await?;
+            let count = status.partitions.len();
+            let target = status
+                .growth
+                .as_ref()
+                .map(|growth| growth.target_partition_count as usize);
+            if are_wanted(&status) && target.is_none_or(|target| target == count) {
+                break;
+            }
             ensure!(
                 begin.elapsed() < GROWTH_LIMIT,
-                "the cluster does not reach {partitions} partitions"
+                "the cluster stays at {count} partitions"
             );
             sleep(ASK_WHETHER_WELL_EVERY).await;
         }

@@ -14,7 +14,7 @@ use crate::operation::{BATCH, LOADED, Operation, SHARED, VALUE_BYTES, value};
 use crate::settings::Settings;
 
 const LOADS_AT_ONCE: usize = 8;
-/// The default of a cluster of up to eight members.
+/// The parts that measure several partitions use so many.
 pub const PARTITIONS: u32 = 16;
 /// Of one transaction: a quarter of what a message may hold.
 const BATCH_BYTES: usize = 4 << 20;

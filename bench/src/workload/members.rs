@@ -30,9 +30,9 @@ const MEAN: &str = "**geometric mean**";
 
 /// Each load has the clients of one member, and may have a goal for its capacity on five members.
 const LOADS: [(&str, Load, Option<f64>); 5] = [
-    ("short reads", mix::SHORT_READS, Some(1.3)),
-    ("10 % writes", mix::MIX, Some(1.2)),
-    ("updates of one node", writes::load(32, &[(100, mix::SET)]), Some(1.0)),
+    ("short reads", mix::SHORT_READS, Some(1.5)),
+    ("10 % writes", mix::MIX, Some(1.35)),
+    ("updates of one node", writes::load(32, &[(100, mix::SET)]), Some(1.1)),
     ("new relationships", writes::load(32, &[(100, RELATE)]), None),
     ("imports", writes::load(3, &[(100, writes::IMPORT)]), None),
 ];

@@ -7,6 +7,7 @@ mod loaders;
 pub mod members;
 mod mix;
 pub mod restart;
+pub mod scaling;
 pub mod stored;
 mod timings;
 pub mod writes;

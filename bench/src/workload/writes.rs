@@ -47,7 +47,7 @@ const IMPORT_WITH_SET: &str = "UNWIND range(0, 49) AS row WITH 50 * $batch + row
     MERGE (p:Person {id: id}) MERGE (c:City {id: city}) MERGE (p)-[:IN]->(c) SET c.last = id";
 
 /// Each load comes with its name, and with the goal for three members relative to Neo4j.
-const LOADS: [(&str, Load, f64); 6] = [
+pub(super) const LOADS: [(&str, Load, f64); 6] = [
     ("mix with 10 % writes", mix::MIX, 1.5),
     ("SET", load(1, &[(100, mix::SET)]), 0.6),
     ("SET", load(32, &[(100, mix::SET)]), 1.2),
@@ -60,15 +60,15 @@ pub const fn load(clients: u16, statements: &'static [(u32, &'static str)]) -> L
     Load { clients, statements }
 }
 
-struct Database<'a> {
-    name: &'static str,
+pub(super) struct Database<'a> {
+    pub name: &'static str,
     processes: &'a [Process],
     /// These are the clients of each load that it runs.
     clients: Vec<Arc<Mix>>,
 }
 
 impl<'a> Database<'a> {
-    async fn fill(name: &'static str, processes: &'a [Process], addresses: &[String]) -> Result<Self> {
+    pub async fn fill(name: &'static str, processes: &'a [Process], addresses: &[String]) -> Result<Self> {
         eprintln!("  loading the graph into {name}");
         let mut bolt = Bolt::connect(&addresses[0]).await?;
         for label in ["User", "Person", "City"] {
@@ -84,7 +84,12 @@ impl<'a> Database<'a> {
     }
 
     /// Connects the clients of the first `loads` loads.
-    async fn connect(name: &'static str, processes: &'a [Process], addresses: &[String], loads: usize) -> Result<Self> {
+    pub async fn connect(
+        name: &'static str,
+        processes: &'a [Process],
+        addresses: &[String],
+        loads: usize,
+    ) -> Result<Self> {
         let mut clients = Vec::new();
         for (_, load, _) in LOADS.into_iter().take(loads) {
             clients.push(Mix::connect(addresses, load).await?);
@@ -94,6 +99,19 @@ impl<'a> Database<'a> {
             processes,
             clients,
         })
+    }
+
+    /// Returns the values of [`Mix::sample`] for the load at this position.
+    pub async fn sample(&self, position: usize, settings: &Settings) -> Result<[f64; 4]> {
+        let length = if position < FIRST_ADDING_LOAD { 1 } else { LONG_SAMPLE };
+        let settings = &Settings {
+            duration: length * settings.duration,
+            ..settings.clone()
+        };
+        let values = self.clients[position].sample(self.processes, settings).await?;
+        let (name, load, _) = LOADS[position];
+        eprintln!("  {name}, {} clients, {}: {values:.1?}", load.clients, self.name);
+        Ok(values)
     }
 
     async fn warm_up(&self, settings: &Settings) -> Result<()> {
@@ -130,15 +148,9 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
 
     let mut rates = Table::new(["load", "clients"], &[mix::RATE, "p50 ms", "p99 ms", "CPU µs"]);
     for (position, (name, load, _)) in LOADS.into_iter().enumerate() {
-        let length = if position < FIRST_ADDING_LOAD { 1 } else { LONG_SAMPLE };
-        let settings = &Settings {
-            duration: length * settings.duration,
-            ..settings.clone()
-        };
         for _ in 0..settings.rounds {
             for database in databases.iter().filter(|database| position < database.clients.len()) {
-                let values = database.clients[position].sample(database.processes, settings).await?;
-                eprintln!("  {name}, {} clients, {}: {values:.1?}", load.clients, database.name);
+                let values = database.sample(position, settings).await?;
                 rates.enter(&row(name, database.name), load.clients.into(), values);
             }
         }

@@ -141,7 +141,7 @@ async fn first_position(
 
 async fn position(cluster: &KotobaCluster, procedure: &str) -> Result<String, CliError> {
     let mut records = cluster
-        .run(format!("CALL db.cdc.{procedure}()"), Default::default())
+        .read(format!("CALL db.cdc.{procedure}()"), Default::default())
         .await?;
     let row = records.next().await?.unwrap_or_default();
     Ok(row.first().map(cell::field).unwrap_or_default())
@@ -187,7 +187,7 @@ async fn print_some(
         ("limit".to_owned(), wanted.cast_signed().into()),
     ];
     let statement = "CALL db.cdc.query($from) YIELD id, txId, seq, metadata, event RETURN id, txId, seq, metadata, event LIMIT $limit";
-    let mut records = cluster.run(statement, parameters.into()).await?;
+    let mut records = cluster.read(statement, parameters.into()).await?;
     let columns = records.columns().to_vec();
     while let Some(row) = records.next().await? {
         let change = Value::Object(columns.iter().cloned().zip(row.iter().map(cell::json)).collect());

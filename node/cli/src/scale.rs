@@ -3,8 +3,8 @@
 use std::io::Write;
 
 use clap::{ArgGroup, Args};
-use kotoba_proto::v1::ScaleRequest;
 use kotoba_proto::v1::scale_request::{Automatic, PartitionCount, ReplicationFactor};
+use kotoba_proto::v1::{GetStatusResponse, ScaleRequest};
 use kotoba_state::placement::MAX_PARTITIONS;
 
 use crate::admin::Admin;
@@ -83,6 +83,9 @@ pub(super) async fn run(args: ScaleArgs, client: &ClientArgs, output: &mut Outpu
         until_balanced(args.peer.as_deref(), client, output).await?;
     }
     let after = client.connect()?.get_status().await?;
+    if args.wait {
+        check_reached(&args, &after)?;
+    }
     if let Some(planned) = planned_merges_line(&after) {
         eprintln!("kotoba: {planned}");
     }
@@ -103,6 +106,28 @@ pub(super) async fn run(args: ScaleArgs, client: &ClientArgs, output: &mut Outpu
         )
         .field("automatic_partitions", growth.is_automatic);
     Ok(output.record(record)?)
+}
+
+/// Fails if another request has replaced a number for which this command has waited.
+fn check_reached(args: &ScaleArgs, status: &GetStatusResponse) -> Result<(), CliError> {
+    let replaced = |what: &str, wanted: u32, present: u32| {
+        CliError::Refused(format!(
+            "the {what} is {present} instead of {wanted}, because another request has changed it meanwhile"
+        ))
+    };
+    if let Some(ReplicationFactor::FixedReplicationFactor(wanted)) = args.replication_factor
+        && let Some(membership) = status.membership
+        && membership.replication_factor != wanted
+    {
+        return Err(replaced("replication factor", wanted, membership.replication_factor));
+    }
+    if let Some(PartitionCount::FixedPartitionCount(wanted)) = args.partitions
+        && let Some(growth) = &status.growth
+        && growth.target_partition_count != wanted
+    {
+        return Err(replaced("number of partitions", wanted, growth.target_partition_count));
+    }
+    Ok(())
 }
 
 fn confirm_lowering(before: u32, after: u32) -> Result<(), CliError> {

@@ -1,12 +1,12 @@
 //! `kotoba status`: the whole cluster on one screen.
 
-use std::cmp::Ordering;
 use std::io::Write;
 
 use clap::Args;
 use kotoba_proto::v1::upgrade_status::State;
 use kotoba_proto::v1::{
-    GetStatusResponse, GrowthStatus, MemberState, MemberStatus, MoveStatus, PartitionStatus, ReplicaRole, ReplicaStatus,
+    GetStatusResponse, GrowthStatus, MemberHealth, MemberState, MemberStatus, MoveStatus, PartitionStatus, ReplicaRole,
+    ReplicaStatus,
 };
 use serde_json::{Value, json};
 
@@ -162,14 +162,16 @@ fn replication_line(status: &GetStatusResponse) -> String {
     } else {
         ""
     };
-    let partitions = if stats.partition_count == 1 {
-        "partition"
+    // The catalogue's number changes only when all splits or merges have ended.
+    let count = if splits_line(status).is_some() {
+        status.partitions.len()
     } else {
-        "partitions"
+        stats.partition_count as usize
     };
     let shape = format!(
-        "{} {partitions}, {} replicas each{automatic}",
-        stats.partition_count, stats.replication_factor
+        "{}, {} replicas each{automatic}",
+        partitions(count),
+        stats.replication_factor
     );
     let health = status.replication.clone().unwrap_or_default();
     let critical = health.quorum_critical_partitions.len();
@@ -200,36 +202,44 @@ pub(super) fn splits_line(status: &GetStatusResponse) -> Option<String> {
     } else {
         ("merging", &growth.merging_partitions)
     };
-    let ids = Vec::from_iter(running.iter().map(u32::to_string)).join(", ");
+    let work = format!("{verb} {}", partitions(running.len()));
     let doing = match growth.waiting_for.as_str() {
-        "" if !running.is_empty() => format!("; {verb} {ids} ({} % copied)", growth.copied_percent),
-        reason if !running.is_empty() => format!("; {verb} {ids}, but {reason}"),
+        "" if !running.is_empty() => format!("; {work} ({} % copied)", growth.copied_percent),
+        reason if !running.is_empty() => format!("; {work}, but {reason}"),
         "" => String::new(),
         reason => format!("; waiting because {reason}"),
     };
-    match serving.cmp(&target) {
-        Ordering::Less => Some(format!("{serving} of {target} partitions{doing}")),
-        Ordering::Greater if growth.least_partition_count > 0 => {
-            Some(format!("{serving} partitions become {target}{doing}"))
-        }
-        Ordering::Equal | Ordering::Greater => (!running.is_empty()).then(|| format!("{serving} partitions{doing}")),
+    let can_merge = growth.least_partition_count > 0;
+    if serving < target || (serving > target && can_merge) {
+        Some(format!("from {} to {target}{doing}", partitions(serving)))
+    } else {
+        (!running.is_empty()).then(|| format!("{}{doing}", partitions(serving)))
     }
+}
+
+fn partitions(count: usize) -> String {
+    let noun = if count == 1 { "partition" } else { "partitions" };
+    format!("{count} {noun}")
 }
 
 /// Returns none unless an automatic number of partitions is going to fall.
 pub(super) fn planned_merges_line(status: &GetStatusResponse) -> Option<String> {
-    let planned = status.growth.as_ref()?.planned_partition_count;
-    let serving = status.partitions.len();
+    let growth = status.growth.as_ref()?;
+    let planned = growth.planned_partition_count;
     (planned > 0).then(|| {
         format!(
-            "{serving} partitions will become {planned} once all members have been well for a while (ten minutes by default)"
+            "{} will become {planned} once all members have been well for {} s",
+            partitions(status.partitions.len()),
+            growth.merge_after_s
         )
     })
 }
 
 /// Explains why some members of a cluster with one partition hold nothing.
 fn spare_members_line(status: &GetStatusResponse) -> Option<String> {
-    let is_spare = |member: &&MemberStatus| member.state() == MemberState::Active && member.replicas == 0;
+    let is_spare = |member: &&MemberStatus| {
+        member.state() == MemberState::Active && member.health() == MemberHealth::Alive && member.replicas == 0
+    };
     let keeps_one = status
         .growth
         .as_ref()
@@ -358,6 +368,7 @@ fn to_json(status: &GetStatusResponse) -> Value {
             "copied_percent": growth.copied_percent,
             "least_partition_count": growth.least_partition_count,
             "planned_partition_count": growth.planned_partition_count,
+            "merge_after_s": growth.merge_after_s,
             "waiting_for": growth.waiting_for,
         })),
         "membership": {

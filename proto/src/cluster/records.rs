@@ -1,4 +1,4 @@
-//! Cypher: a statement is sent once, and its rows come as a stream.
+//! Cypher statements, whose rows come as a stream. One that may write is sent only once.
 
 use std::time::Duration;
 use std::vec;
@@ -30,10 +30,26 @@ impl KotobaCluster {
     /// `Invalid` where the text cannot be right, `Refused` where the statement fails; both begin with Neo4j's status code.
     /// `UnknownOutcome` where the answer was lost.
     pub async fn run(&self, text: impl Into<String>, parameters: Properties) -> Result<Records, ClusterError> {
-        let text = text.into();
+        self.send_statement(Repeat::Never, text.into(), parameters).await
+    }
+
+    /// Runs a Cypher statement that must not write. It is sent to another member if its answer is lost.
+    ///
+    /// # Errors
+    /// The errors are those of [`KotobaCluster::run`], except that no outcome is unknown.
+    pub async fn read(&self, text: impl Into<String>, parameters: Properties) -> Result<Records, ClusterError> {
+        self.send_statement(Repeat::Always, text.into(), parameters).await
+    }
+
+    async fn send_statement(
+        &self,
+        repeat: Repeat,
+        text: String,
+        parameters: Properties,
+    ) -> Result<Records, ClusterError> {
         let kind = Some(query::Kind::Cypher(Cypher { text, parameters }));
         let request = self.query_request(Search::from(Query { kind }), false);
-        self.call(Repeat::Never, None, |mut client, _attempt| {
+        self.call(repeat, None, |mut client, _attempt| {
             let (request, cluster) = (request.clone(), self.clone());
             async move {
                 let mut records = Records {

@@ -69,6 +69,17 @@ async fn a_process_that_hangs_is_left_for_another_and_not_asked_again() {
 }
 
 #[tokio::test]
+async fn a_statement_that_only_reads_is_sent_again_if_its_answer_is_lost() {
+    let lost = || Answer::Bare(Code::Unavailable);
+    let member = Fake::start([lost(), lost()]).await;
+    let cluster = client(&[&member.address], AMPLE_MS);
+    let written = cluster.run("CREATE ()", Default::default()).await;
+    assert!(matches!(written, Err(ClusterError::UnknownOutcome(_))));
+    cluster.read("RETURN 1", Default::default()).await.unwrap();
+    assert_eq!(member.calls(), 3);
+}
+
+#[tokio::test]
 async fn a_member_that_hangs_is_left_at_the_deadline() {
     let fake = Fake::start([Answer::Hangs]).await;
     let began = Instant::now();

@@ -47,7 +47,7 @@ pub async fn run(command: IndexCommand, client: &ClientArgs, output: &mut Output
     };
     match command {
         IndexCommand::List => {
-            let records = client.connect()?.run(LIST, Default::default()).await?;
+            let records = client.connect()?.read(LIST, Default::default()).await?;
             print(records, None, output, |_| ()).await
         }
         IndexCommand::Check => check(&patient, output).await,
@@ -59,7 +59,7 @@ pub async fn run(command: IndexCommand, client: &ClientArgs, output: &mut Output
 }
 
 async fn check(client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
-    let records = client.connect()?.run(CHECK, Default::default()).await?;
+    let records = client.connect()?.read(CHECK, Default::default()).await?;
     let mut wrong = Vec::new();
     let look = |row: &[Cell]| {
         if let [name, _, missing, surplus] = row
@@ -86,7 +86,7 @@ async fn check(client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(
 /// Describes each constraint that the data break.
 async fn broken_constraints(client: &ClientArgs) -> Result<Vec<String>, CliError> {
     let mut broken = Vec::new();
-    let mut records = match client.connect()?.run(VIOLATIONS, Default::default()).await {
+    let mut records = match client.connect()?.read(VIOLATIONS, Default::default()).await {
         Err(ClusterError::Invalid(reason) | ClusterError::Refused(reason)) if reason.contains("ProcedureNotFound") => {
             eprintln!("kotoba: the constraints were not checked, because that needs members of version 0.4.0 or later");
             return Ok(broken);
@@ -109,7 +109,7 @@ async fn broken_constraints(client: &ClientArgs) -> Result<Vec<String>, CliError
 async fn repair(client: &ClientArgs, mut names: Vec<String>) -> Result<(), CliError> {
     let cluster = client.connect()?;
     if names.is_empty() {
-        let mut records = cluster.run(ONLINE, Default::default()).await?;
+        let mut records = cluster.read(ONLINE, Default::default()).await?;
         while let Some(row) = records.next().await? {
             names.extend(row.first().map(cell::field));
         }

@@ -180,7 +180,8 @@ fn of_partition_count(status: &GetStatusResponse) -> Option<String> {
     let (count, members) = (growth.target_partition_count, staying_members(status));
     let copies = status.membership?.replication_factor as usize;
     // One partition is the choice for cheap writes, and for a spare member. The status explains the idle members.
-    (count > 1 && !growth.is_automatic && members > copies && (count as usize) < members).then(|| {
+    let is_settled = status.partitions.len() == count as usize;
+    (is_settled && count > 1 && !growth.is_automatic && members > copies && (count as usize) < members).then(|| {
         format!(
             "the cluster has {members} members and only {count} partitions, so some members lead none: run `kotoba scale \
              --partitions auto`, or set spec.autoScale on Kubernetes"
@@ -309,7 +310,9 @@ fn of_member(status: &GetStatusResponse, member: &MemberStatus, refused: &Refuse
     }
     // A drain under way is no trouble, a member that cannot be replaced is.
     if member.state() == MemberState::Active && !member.waiting_for.is_empty() && successor.is_none() {
-        findings.push(format!("member {id} is not replaced: {}", member.waiting_for));
+        let has_begun = status.moves.iter().any(|open| open.from_member_id == *id);
+        let state = if has_begun { "being replaced" } else { "not replaced" };
+        findings.push(format!("member {id} is {state}: {}", member.waiting_for));
     }
     findings
 }

@@ -41,8 +41,12 @@ fn add_observed(status: &mut GrowthStatus, running: &MemberRuntime, catalogue: &
     // A client that waits for the end must not see one just before the target rises.
     if let Some(raised) = raised_target(catalogue, &disks) {
         status.target_partition_count = raised;
-    } else if running.merges_automatically && catalogue.has_target_partitions() {
-        status.planned_partition_count = lowered_target(catalogue, &disks).unwrap_or(0);
+    } else if let Some(merge_after) = running.merge_after
+        && catalogue.has_target_partitions()
+        && let Some(lowered) = lowered_target(catalogue, &disks)
+    {
+        status.planned_partition_count = lowered;
+        status.merge_after_s = u32::try_from(merge_after.as_secs()).unwrap_or(u32::MAX);
     }
     let percents = Vec::from_iter(catalogue.regroupings().map(|one| copied_percent(one, observation)));
     status.copied_percent = percents.iter().sum::<u32>() / percents.len().max(1) as u32;
@@ -74,7 +78,7 @@ fn why_it_stands_still(catalogue: &Catalogue, regrouping: &Regrouping, observati
         .iter()
         .any(|child| !observation.has_leader(child.id))
     {
-        format!("a successor of partition {first} has no leader yet")
+        "a new partition is still starting".to_owned()
     } else if regrouping.is_cancelled {
         format!("the {name} of partition {first} is being cancelled")
     } else {

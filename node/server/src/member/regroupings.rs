@@ -101,11 +101,11 @@ async fn carry_out(running: Arc<MemberRuntime>, job: Job, steps: Option<Arc<Sema
     let mut progress = Progress::default();
     while let Err(error) = try_to_carry_out(&running, &job, steps.as_deref(), &mut progress).await {
         if std::mem::replace(&mut said, error.to_string()) != said {
-            warn!(parents = ?job.parents, %error, "a split or a merge waits");
+            warn!(parents = ?numbers(&job.parents), %error, "a split or a merge waits");
         }
         let failing_since = progress.failing_since.get_or_insert_with(Instant::now);
         if !job.is_cancelled && failing_since.elapsed() > CANCEL_AFTER {
-            warn!(parents = ?job.parents, %error, "a split or a merge makes no progress, so it is cancelled");
+            warn!(parents = ?numbers(&job.parents), %error, "a split or a merge makes no progress, so it is cancelled");
             progress.failing_since = None;
             let command = Command::Grow(GrowthCommand::AskToCancel(job.children[0]));
             // If this fails, it is repeated after the same time.
@@ -157,7 +157,12 @@ async fn try_to_carry_out(
         RegroupingOutcome::Finished => GrowthCommand::Finish(attempt),
         RegroupingOutcome::Cancelled => GrowthCommand::Drop { attempt, now_ms },
     });
-    info!(parents = ?job.parents, children = ?job.children, ?outcome, "a split or a merge ends");
+    info!(parents = ?numbers(&job.parents), children = ?numbers(&job.children), ?outcome, "a split or a merge ends");
     running.meta_client.propose(&command, PROPOSE_WITHIN).await?;
     Ok(())
+}
+
+/// Returns the ids in a form that reads well in the log.
+fn numbers(partitions: &[PartitionId]) -> Vec<u32> {
+    partitions.iter().map(|partition| partition.0).collect()
 }

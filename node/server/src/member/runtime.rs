@@ -109,8 +109,8 @@ pub struct MemberRuntime {
     /// The position of a follower, as this member has last read it while it led the meta group.
     pub applied: watch::Sender<Option<kotoba_gateway::Applied>>,
     pub copy_progress: super::regroupings::CopyProgress,
-    /// Whether the settings let an automatic number of partitions fall.
-    pub merges_automatically: bool,
+    /// How long the cluster must be calm before an automatic number of partitions falls. It is none if the number never falls.
+    pub merge_after: Option<Duration>,
     /// The leaders exist before the coordinator, and count into the same metric.
     shared_commits: Counter,
     /// Counts the pages of splits, merges and restores that the leaders on this member have received.
@@ -209,7 +209,7 @@ impl MemberRuntime {
             zone_refusal: watch::Sender::new(None),
             applied: watch::Sender::new(None),
             copy_progress: Default::default(),
-            merges_automatically: process.config.membership.merge_after.is_some(),
+            merge_after: process.config.membership.merge_after,
             shared_commits: Counter::default(),
             received_pages: Counter::default(),
             gateway: OnceLock::new(),

@@ -251,7 +251,7 @@ fn a_split_whose_founder_is_away_says_so_and_is_cancelled() {
         meta.propose(&begin, kotoba_harness::wait::PATIENCE).await.unwrap();
         until("the reason in the status", || async {
             let status = outcome_of(&split.cluster, "status").await?;
-            let reason = "a successor of partition 0 has no leader yet, and member 3 does not answer";
+            let reason = "a new partition is still starting, and member 3 does not answer";
             ensure(status.contains(reason), || status)
         })
         .await;

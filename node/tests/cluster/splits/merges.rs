@@ -48,7 +48,8 @@ fn three_members_become_five_and_three_again_and_end_with_one_partition() {
                 cluster.stop(newcomer).await;
             }
             let status = outcome_of(&cluster, "status").await.unwrap();
-            assert!(status.contains("8 partitions will become 1"), "{status}");
+            let announcement = "8 partitions will become 1 once all members have been well for 3 s";
+            assert!(status.contains(announcement), "{status}");
             wait_for_partitions(&cluster, 1).await;
             let id = cluster.client().get_status().await.unwrap().partitions[0].id;
             assert!(std::mem::replace(&mut highest_id, id) < id);
@@ -87,6 +88,26 @@ fn seven_founders_can_be_pinned_to_one_partition_whose_leader_then_leads_everyth
         assert!(described.contains("hold no copy of the only partition"), "{described}");
         let health = outcome_of(&cluster, "health").await.unwrap();
         assert!(!health.contains("lead none"), "{health}");
+    });
+}
+
+#[test]
+fn a_command_that_waits_fails_if_its_number_is_replaced() {
+    simulate(async {
+        let mut cluster = Cluster::with(Pace::default(), 3, 1).await;
+        scale(&cluster, 1).await;
+        // No split begins while a copy is missing.
+        let leader = cluster.client().get_status().await.unwrap().leader_member_id;
+        cluster.crash(leader % 3 + 1).await;
+        health_says(&cluster, false, "").await;
+        let replace = async {
+            let has_target = |status: &GetStatusResponse| status.growth.as_ref().unwrap().target_partition_count == 4;
+            cluster.status_where("the first target", has_target).await;
+            outcome_of(&cluster, "scale --partitions 1").await.unwrap();
+        };
+        let (waited, ()) = tokio::join!(outcome_of(&cluster, "scale --partitions 4 --wait"), replace);
+        let error = waited.unwrap_err();
+        assert!(error.contains("the number of partitions is 1 instead of 4"), "{error}");
     });
 }
 

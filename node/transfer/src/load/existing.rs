@@ -96,7 +96,7 @@ impl Existing {
         let text = "SHOW INDEXES YIELD * WHERE state = 'ONLINE' AND entityType = 'NODE' AND labelsOrTypes = [$label] AND properties = [$key]";
         let parameters = [("label", &self.label), ("key", &self.property)];
         let parameters = parameters.map(|(name, text)| (name.to_owned(), Value::from(text.as_str())));
-        match cluster.run(text, parameters.into()).await {
+        match cluster.read(text, parameters.into()).await {
             Ok(mut records) => matches!(records.next().await, Ok(Some(_))),
             Err(_) => false,
         }

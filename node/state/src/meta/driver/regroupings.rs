@@ -118,7 +118,7 @@ fn next_attempt(
         return Err("replicas are being moved first".to_owned());
     }
     if now_ms.abs_diff(growth.cancelled_at_ms) < PAUSE_AFTER_CANCELLATION_MS && growth.cancelled_at_ms > 0 {
-        return Err("the last attempt was cancelled a moment ago".to_owned());
+        return Err("a change of the members, the disks or the target has just cancelled the last attempt".to_owned());
     }
     let layout = catalogue.layout();
     let generations = catalogue.partitions.keys().map(|id| layout.generation_count(*id));

@@ -7,7 +7,7 @@ use super::growth::{disks, grow};
 use super::{Group, found};
 use crate::ids::{MemberId, PartitionId};
 use crate::meta::driver::{Action, check_room_for_count, next_growth_step};
-use crate::meta::{Answer, Catalogue, Command, Founding, GrowthCommand, LEVEL, PartitionCount, Regrouping};
+use crate::meta::{Answer, Catalogue, Command, Founding, GrowthCommand, LEVEL, PartitionCount, PlanKind, Regrouping};
 
 const GIB: u64 = 1 << 30;
 
@@ -50,7 +50,14 @@ fn fixed(count: u32) -> GrowthCommand {
 
 fn next(cluster: &Cluster) -> Option<Command> {
     let disks = disks(&cluster.meta, GIB, 100 * GIB);
-    match next_growth_step(&cluster.meta.catalogue(), &cluster.observed(), &disks, &cluster.policy)? {
+    let catalogue = cluster.meta.catalogue();
+    match next_growth_step(&catalogue, &cluster.observed(), &disks, &cluster.policy)? {
+        // The meta leader computes the placement before it proposes a plan.
+        Action::Propose(Command::PlanRebalance { now_ms }) => Some(Command::Plan {
+            kind: PlanKind::Rebalance,
+            wanted: catalogue.proposed_placement_input().place(),
+            now_ms,
+        }),
         Action::Propose(command) => Some(command),
         other => panic!("{other:?}"),
     }
@@ -101,7 +108,8 @@ fn three_members_grow_to_five_with_one_split_and_return_to_one_partition_when_th
         let added = [cluster.add_member(first_new), cluster.add_member(first_new + 1)];
         cluster.policy.has_been_calm = false;
         assert_eq!(settle(&mut cluster), [(1, 8)]);
-        assert_eq!(replica_counts(&cluster.meta.catalogue()), [4, 5, 5, 5, 5]);
+        // Two zones have two members each, and the third zone has one.
+        assert_eq!(replica_counts(&cluster.meta.catalogue()), [4, 4, 4, 4, 8]);
         let children = cluster.meta.catalogue().partitions.into_keys();
         assert!(children.into_iter().all(|child| seen.insert(child)));
 

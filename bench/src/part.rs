@@ -62,10 +62,11 @@ pub enum Part {
 
 impl Part {
     /// These parts are measured by default. The page has its sections in this order.
-    pub const DEFAULT: [Part; 18] = [
+    pub const DEFAULT: [Part; 19] = [
         Part::Workload,
         Part::Writes,
         Part::Members,
+        Part::Scaling,
         Part::Copies,
         Part::FirstLoad,
         Part::BeyondMemory,
@@ -84,13 +85,7 @@ impl Part {
     ];
 
     /// The figures of these parts are not committed.
-    pub const CHECKS: [Part; 5] = [
-        Part::Bulk,
-        Part::Neighbours,
-        Part::Applications,
-        Part::Restart,
-        Part::Scaling,
-    ];
+    pub const CHECKS: [Part; 4] = [Part::Bulk, Part::Neighbours, Part::Applications, Part::Restart];
 
     /// Returns the version of Neo4j with which the part compares KotobaDB, if it uses Neo4j.
     pub fn neo4j_version(self) -> Option<&'static str> {

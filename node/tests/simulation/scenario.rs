@@ -39,7 +39,7 @@ pub struct Scenario {
     pub partitions: u32,
     /// This many members join without a request of an administrator.
     pub newcomers: u64,
-    /// The newcomers leave again while the events go on.
+    /// The newcomers leave again while the events continue.
     pub shrinks: bool,
     /// A run with only a few kinds of events combines them more often than a run with all.
     pub events: Vec<Event>,

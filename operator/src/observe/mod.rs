@@ -461,7 +461,7 @@ impl Catalogue {
         self.growth.least_partition_count > 0
     }
 
-    /// Returns the number of partitions at which the database stays if it is told not to go on.
+    /// Returns the number of partitions at which the database stays if it is told to stop.
     pub fn settled_partitions(&self) -> u32 {
         if self.is_merging() {
             return self.growth.target_partition_count;

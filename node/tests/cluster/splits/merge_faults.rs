@@ -142,7 +142,7 @@ fn each_leader_dies_at_each_stage_and_no_parent_stays_frozen() {
             };
             let member = member.unwrap_or(meta_leader);
             cluster.crash(member).await;
-            // The writer reaches all partitions, so it goes on only if none stays frozen while the member is away.
+            // The writer reaches all partitions, so it continues only if none stays frozen while the member is away.
             writer.progress(12).await;
             cluster.start(member).await;
             cluster.ready().await;

@@ -1,6 +1,6 @@
 //! The leader of the first parent carries out a split or a merge: it has the parents copied, ends them, and opens the children.
 //!
-//! Every step goes on from the states of the partitions, so a new leader needs nothing from the old one.
+//! Every step starts from the states of the partitions, so a new leader needs nothing from the old one.
 
 mod ending;
 
@@ -37,7 +37,7 @@ const END_WITHIN: Duration = Duration::from_secs(10 * 60);
 pub enum RegroupingOutcome {
     /// All children are open.
     Finished,
-    /// The parents go on serving, and the children can be deleted.
+    /// The parents continue to serve, and the children can be deleted.
     Cancelled,
 }
 
@@ -121,7 +121,7 @@ impl RegroupingLeader {
         self.children[0]
     }
 
-    /// Takes one step. After a failure, the attempt has to go on with a new `RegroupingLeader`.
+    /// Takes one step. After a failure, the attempt has to continue with a new `RegroupingLeader`.
     pub fn step(&mut self) -> BoxFuture<'_, Result<Option<RegroupingOutcome>, Failure>> {
         Box::pin(async move {
             self.leader.leading_term()?;

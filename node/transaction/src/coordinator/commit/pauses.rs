@@ -1,7 +1,7 @@
 //! Lets a commit wait for the pause of a split or a merge before it leaves its first intent.
 //!
 //! A parent can end only without intents, and overlapping commits would never leave it without any. Safety does not depend on
-//! this wait, so a commit goes on if the question fails.
+//! this wait, so a commit continues if the question fails.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

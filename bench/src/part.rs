@@ -26,7 +26,7 @@ pub enum Part {
     Scaling,
     /// The estimated capacity of five members with five copies, and of three members with two read replicas
     Copies,
-    /// The time and disk space of a first and an ordinary and reads with a small cache, compared with Neo4j
+    /// The time and disk space of a first load, and reads with a small cache, compared with Neo4j
     FirstLoad,
     /// A graph that outgrows a member with 4 GiB, compared with Neo4j; its files stay in the data directory
     BeyondMemory,
@@ -62,9 +62,11 @@ pub enum Part {
 
 impl Part {
     /// These parts are measured by default. The page has its sections in this order.
-    pub const DEFAULT: [Part; 19] = [
+    pub const DEFAULT: [Part; 21] = [
         Part::Workload,
         Part::Writes,
+        Part::Applications,
+        Part::Restart,
         Part::Members,
         Part::Scaling,
         Part::Copies,
@@ -85,7 +87,7 @@ impl Part {
     ];
 
     /// The figures of these parts are not committed.
-    pub const CHECKS: [Part; 4] = [Part::Bulk, Part::Neighbours, Part::Applications, Part::Restart];
+    pub const CHECKS: [Part; 2] = [Part::Bulk, Part::Neighbours];
 
     /// Returns the version of Neo4j with which the part compares KotobaDB, if it uses Neo4j.
     pub fn neo4j_version(self) -> Option<&'static str> {

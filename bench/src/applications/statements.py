@@ -24,33 +24,38 @@ def seconds_of(work: Callable[[], object]) -> float:
     return time.monotonic() - began
 
 
-def jobs(client: Client, size: int, order: str) -> dict[str, float]:
+class Jobs(Client):
     """Twenty jobs wait. A new job sorts behind them, so the deleted ones are where each search begins."""
-    sign = 1 if order == "ASC" else -1
-    take = TAKE.format(order)
-    created = 0
 
-    def add(count: int) -> None:
-        nonlocal created
-        numbers = [sign * number for number in range(created, created + count)]
-        client.write("UNWIND $numbers AS seq CREATE (:Job {seq: seq})", numbers=numbers)
-        created += count
+    def __init__(self, driver: neo4j.Driver, order: str) -> None:
+        super().__init__(driver)
+        self.order = order
+        self.created = 0
+        self.write("CREATE INDEX FOR (j:Job) ON (j.seq)")
+        self.write("CALL db.awaitIndexes()")
+        self.add(20)
 
-    def time_of_one() -> float:
-        times = []
-        for _ in range(300):
-            add(1)
-            times.append(seconds_of(lambda: expect(client.write(take, count=1), [[1]])))
-        return statistics.mean(times[100:])
+    def add(self, count: int) -> None:
+        sign = 1 if self.order == "ASC" else -1
+        numbers = [sign * number for number in range(self.created, self.created + count)]
+        self.write("UNWIND $numbers AS seq CREATE (:Job {seq: seq})", numbers=numbers)
+        self.created += count
 
-    client.write("CREATE INDEX FOR (j:Job) ON (j.seq)")
-    client.write("CALL db.awaitIndexes()")
-    add(20)
-    first = time_of_one()
+    def add_and_take(self, count: int) -> float:
+        """Returns the seconds that taking the jobs needs."""
+        self.add(count)
+        return seconds_of(lambda: expect(self.write(TAKE.format(self.order), count=count), [[count]]))
+
+
+def jobs(driver: neo4j.Driver, size: int, order: str) -> dict[str, float]:
+    new_queue = Jobs(driver, order)
+    old_queue = Jobs(driver, order)
     for _ in range(5 * size // JOBS_PER_BATCH):
-        add(JOBS_PER_BATCH)
-        client.write(take, count=JOBS_PER_BATCH)
-    return {f"take the first job, {order}": first, f"take a late job, {order}": time_of_one()}
+        old_queue.add_and_take(JOBS_PER_BATCH)
+    # The two queues take turns, so that the noise of the machine affects both alike.
+    pairs = [(new_queue.add_and_take(1), old_queue.add_and_take(1)) for _ in range(300)]
+    first, late = (statistics.mean(times) for times in zip(*pairs[100:], strict=True))
+    return {f"take the first job, {order}": first, f"take a late job, {order}": late}
 
 
 def chunks(client: Client, size: int) -> dict[str, float]:
@@ -65,16 +70,17 @@ def chunks(client: Client, size: int) -> dict[str, float]:
 
 
 def merges(client: Client, size: int) -> dict[str, float]:
-    def time_of(items: int, rows: int) -> float:
-        statement = (
-            "CALL () { UNWIND range(1, $items) AS i CREATE (:Item {k: i}) } "
-            "UNWIND range(1, $rows) AS i MERGE (:Tag {k: i % 20})"
-        )
-        return statistics.median(seconds_of(lambda: client.write(statement, items=items, rows=rows)) for _ in range(7))
+    create = f"UNWIND range(1, $items) AS i CREATE (:Item{client.suffix} {{k: i}})"
+    merge = f"UNWIND range(1, 5000) AS i MERGE (:Tag{client.suffix} {{k: i % 20}})"
 
-    # The creates take their own time, which is not that of the merges.
-    rows = 5_000
-    return {"MERGE alone": time_of(0, rows), "MERGE after new nodes": time_of(size, rows) - time_of(size, 0)}
+    def time_after(items: int) -> float:
+        with client.driver.session(database="neo4j") as session, session.begin_transaction() as transaction:
+            transaction.run(create, items=items).consume()
+            return seconds_of(lambda: transaction.run(merge).consume())
+
+    pairs = [(time_after(0), time_after(size)) for _ in range(9)]
+    alone, after = (statistics.median(times) for times in zip(*pairs, strict=True))
+    return {"MERGE alone": alone, "MERGE after new nodes": after}
 
 
 def indexes(client: Client, size: int) -> dict[str, float]:
@@ -94,7 +100,7 @@ def indexes(client: Client, size: int) -> dict[str, float]:
 def main() -> None:
     address, size = sys.argv[1], int(sys.argv[2])
     with neo4j.GraphDatabase.driver(f"neo4j://{address}", notifications_min_severity="OFF") as driver:
-        seconds = jobs(Client(driver), size, "ASC") | jobs(Client(driver), size, "DESC")
+        seconds = jobs(driver, size, "ASC") | jobs(driver, size, "DESC")
         for case in [merges, indexes, chunks]:
             seconds |= case(Client(driver), size)
     print(json.dumps(seconds))

@@ -32,8 +32,9 @@ pub fn enter(table: &mut Table, size: u64, own: &BTreeMap<String, f64>, of_neo4j
 pub fn add_to(report: Report, table: &Table, size: u64) -> Report {
     let about = format!(
         "A late job is taken after {} others. The `SET` changes a small property of {size} nodes that have a text of 2 kB and an \
-         embedding of 1,536 numbers. One statement merges 5,000 rows on a label without an index, alone or after it has created \
-         {size} other nodes. The index and the constraint are built on {} nodes. `bench/src/applications/statements.py` has the texts.",
+         embedding of 1,536 numbers. One statement merges 5,000 rows on a label without an index, alone or after its transaction has \
+         created {size} other nodes. The index and the constraint are built on {} nodes. \
+         `bench/src/applications/statements.py` has the texts.",
         5 * size,
         20 * size
     );

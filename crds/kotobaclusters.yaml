@@ -334,6 +334,12 @@ spec:
                               nullable: true
                               type: array
                           type: object
+                        keysUrl:
+                          description: The address of the issuer's JSON Web Key Set. Set it if the issuer has another address inside Kubernetes than in `iss`.
+                          maxLength: 512
+                          nullable: true
+                          pattern: ^https://
+                          type: string
                         mappings:
                           description: The roles that the members of groups get.
                           items:
@@ -360,9 +366,15 @@ spec:
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                           type: string
                         url:
-                          description: The value of the claim `iss` in the tokens. The keys are found by OpenID Connect discovery at this URL.
+                          description: The value of the claim `iss` in the tokens. Without keysUrl, the keys are found by OpenID Connect discovery at this URL.
                           maxLength: 512
-                          pattern: ^https://
+                          minLength: 1
+                          type: string
+                        userClaim:
+                          description: The claim that names the user. Choose one that users cannot set themselves. Default sub.
+                          maxLength: 512
+                          minLength: 1
+                          nullable: true
                           type: string
                       required:
                       - audience
@@ -372,6 +384,8 @@ spec:
                       x-kubernetes-validations:
                       - message: 'the issuer kubernetes is reserved for access.serviceAccounts: choose another name'
                         rule: self.name != 'kubernetes'
+                      - message: url must begin with https://, unless keysUrl is set
+                        rule: has(self.keysUrl) || self.url.startsWith('https://')
                     maxItems: 8
                     type: array
                     x-kubernetes-list-map-keys:

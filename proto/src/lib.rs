@@ -49,3 +49,5 @@ pub const MAX_MESSAGE_BYTES: usize = 16 << 20;
 
 /// The name of the issuer whose tokens belong to the service accounts of Kubernetes.
 pub const SERVICE_ACCOUNT_ISSUER: &str = "kubernetes";
+/// The role of a managed user's grant has this ending if the user may not read files and URLs.
+pub const WITHOUT_LOAD: &str = "_without_load";

@@ -55,16 +55,23 @@ impl Greed {
         }
     }
 
+    /// Returns how many requests there are at once. Each connection has at least one.
+    pub fn requests(self, connections: Option<u64>) -> u64 {
+        match self {
+            Greed::Nothing => 0,
+            _ => self.row().1.max(connections.unwrap_or(0)),
+        }
+    }
+
     /// Asks until it is dropped, and counts the messages that it is answered with.
-    pub async fn run(self, address: &str, start: u64, messages: &AtomicU64) -> Result<()> {
+    ///
+    /// Without a number of connections, the unread searches share one, and every other request has its own.
+    pub async fn run(self, address: &str, start: u64, connections: Option<u64>, messages: &AtomicU64) -> Result<()> {
         let endpoint = endpoint(address)?;
-        let shared = endpoint.connect_lazy();
-        let client = async |_| -> Result<()> {
-            let channel = if self == Greed::UnreadSearches {
-                shared.clone()
-            } else {
-                endpoint.connect_lazy()
-            };
+        let own_number = if self == Greed::UnreadSearches { 1 } else { self.row().1 };
+        let channels = Vec::from_iter((0..connections.unwrap_or(own_number)).map(|_| endpoint.connect_lazy()));
+        let client = async |number: u64| -> Result<()> {
+            let channel = &channels[number as usize % channels.len()];
             loop {
                 match self.once(channel.clone(), start, messages).await {
                     Ok(()) => {}
@@ -73,7 +80,7 @@ impl Greed {
                 }
             }
         };
-        try_join_all((0..self.row().1).map(client)).await?;
+        try_join_all((0..self.requests(connections)).map(client)).await?;
         std::future::pending().await
     }
 

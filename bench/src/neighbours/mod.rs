@@ -6,6 +6,7 @@ use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
+use kotoba_proto::{Credentials, KotobaCluster, Options};
 
 use self::greedy::Greed;
 use crate::changes::quantile_ms;
@@ -29,6 +30,10 @@ const WATCHED: Duration = Duration::from_secs(15);
 /// What the load has left for the disk is done by then; it would flatter the ratios to the quiet row.
 const SETTLED_AFTER: Duration = Duration::from_secs(90);
 
+const TENANT_CONNECTIONS: u64 = 100;
+const LIMITS: &str = "USE system ALTER DATABASE neo4j SET OPTION maxTransactions 50 SET OPTION maxMemoryMib 64";
+const NO_LIMITS: &str = "USE system ALTER DATABASE neo4j REMOVE OPTION maxTransactions REMOVE OPTION maxMemoryMib";
+
 const P99: [&str; 2] = ["creates, p99 ms", "reads, p99 ms"];
 const ELECTIONS: &str = "elections";
 const PEAK: &str = "peak memory of a member so far, MiB";
@@ -43,7 +48,8 @@ const COLUMNS: [&str; 7] = [
 ];
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
-    let mut table = Table::new(["greedy requests", "concurrent requests"], &COLUMNS);
+    let [mut table, mut of_tenants] =
+        [(); 2].map(|()| Table::new(["greedy requests", "concurrent requests"], &COLUMNS));
     for _ in 0..settings.rounds {
         let members = Members::start_with(
             settings,
@@ -53,13 +59,53 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         )
         .await?;
         let ids = load(&members).await?;
+        let start = ids[0];
+        let alike = Neighbour {
+            client: members.only(0)?,
+            ids,
+            greedy_connections: None,
+        };
+        let tenant = other_tenant(&members).await?;
         for greed in Greed::ALL {
-            let ((name, count), figures) = (greed.row(), beside(&members, &ids, greed).await?);
-            eprintln!("  {name}: {figures:.1?}");
-            table.enter(name, count, figures);
+            for (neighbour, table, limits) in [(&alike, &mut table, NO_LIMITS), (&tenant, &mut of_tenants, LIMITS)] {
+                run_statement(&alike.client, limits).await?;
+                let name = greed.row().0;
+                let figures = beside(&members, neighbour, start, greed).await?;
+                eprintln!("  {name}, {limits}: {figures:.1?}");
+                table.enter(name, greed.requests(neighbour.greedy_connections), figures);
+            }
         }
     }
-    Ok(report(&table))
+    Ok(with_tenants(report(&table), &of_tenants))
+}
+
+/// The modest client, with the nodes that it reads.
+struct Neighbour {
+    client: KotobaCluster,
+    ids: Vec<u64>,
+    greedy_connections: Option<u64>,
+}
+
+async fn run_statement(client: &KotobaCluster, statement: &str) -> Result<()> {
+    let mut records = client.run(statement, Default::default()).await?;
+    while records.next().await?.is_some() {}
+    Ok(())
+}
+
+async fn other_tenant(members: &Members) -> Result<Neighbour> {
+    run_statement(&members.only(0)?, "CREATE DATABASE modest").await?;
+    let credentials = Credentials::default().with_database("modest")?;
+    let client = KotobaCluster::connect_as(&members.addresses()[0], Options::default(), credentials)?;
+    let mut ids = Vec::new();
+    for _ in 0..10 {
+        let created = client.execute_operations(nodes(1_000, VALUE_BYTES)).await?;
+        ids.extend(created.iter().map(|outcome| outcome.id));
+    }
+    Ok(Neighbour {
+        client,
+        ids,
+        greedy_connections: Some(TENANT_CONNECTIONS),
+    })
 }
 
 async fn load(members: &Members) -> Result<Vec<u64>> {
@@ -78,15 +124,20 @@ async fn load(members: &Members) -> Result<Vec<u64>> {
     Ok(ids)
 }
 
-async fn beside(members: &Members, ids: &[u64], greed: Greed) -> Result<[f64; 7]> {
+async fn beside(members: &Members, neighbour: &Neighbour, start: u64, greed: Greed) -> Result<[f64; 7]> {
     let terms = members.metric("kotoba_raft_term").await?;
-    let (client, address, start) = (members.only(0)?, members.addresses().remove(0), ids[0]);
+    let Neighbour {
+        client,
+        ids,
+        greedy_connections,
+    } = neighbour;
+    let (address, connections) = (members.addresses().remove(0), *greedy_connections);
     client.get_cluster_config().await?;
     let modest = Steady::start_at(
-        [Load::Creates, Load::Reads(ids.into())].map(|load| (load, client.clone())),
+        [Load::Creates, Load::Reads(ids[..].into())].map(|load| (load, client.clone())),
         |_| PER_S,
     );
-    let messages = tokio::task::spawn_blocking(move || in_own_runtime(greed, &address, start)).await??;
+    let messages = tokio::task::spawn_blocking(move || in_own_runtime(greed, &address, start, connections)).await??;
     let mut times = Vec::new();
     for mut felt in modest.end().await? {
         ensure!(
@@ -113,11 +164,11 @@ async fn beside(members: &Members, ids: &[u64], greed: Greed) -> Result<[f64; 7]
 }
 
 /// The modest client's tasks do not wait behind those of the greedy ones.
-fn in_own_runtime(greed: Greed, address: &str, start: u64) -> Result<u64> {
+fn in_own_runtime(greed: Greed, address: &str, start: u64, connections: Option<u64>) -> Result<u64> {
     let messages = AtomicU64::new(0);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime
-        .block_on(async { tokio::time::timeout(WATCHED, greed.run(address, start, &messages)).await })
+        .block_on(async { tokio::time::timeout(WATCHED, greed.run(address, start, connections, &messages)).await })
         .unwrap_or(Ok(()))?;
     Ok(messages.into_inner())
 }
@@ -169,6 +220,41 @@ fn report(table: &Table) -> Report {
         .require("elections while greedy clients run", AtMost(0.0), largest(ELECTIONS))
         .require(
             "peak memory of a member while greedy clients run, in MiB",
+            AtMost(MEMORY_MIB.into()),
+            largest(PEAK),
+        )
+}
+
+fn with_tenants(report: Report, table: &Table) -> Report {
+    let about = format!(
+        "The same greedy requests come over {TENANT_CONNECTIONS} connections. Their database may have 50 transactions and 64 MiB, \
+         and the ordinary client uses another database."
+    );
+    let value = |greed: Greed, column| table.value(greed.row().0, greed.requests(Some(TENANT_CONNECTIONS)), column);
+    let mut report = report.heading("A greedy tenant with limits", &about).table(table);
+    for greed in Greed::ALL.into_iter().filter(|greed| *greed != Greed::Nothing) {
+        let ratios = P99
+            .into_iter()
+            .filter_map(|column| Some(value(greed, column)? / value(Greed::Nothing, column)?));
+        report = report.goal(
+            &format!(
+                "p99 latency of another tenant during {}, relative to a quiet cluster",
+                greed.row().0
+            ),
+            AtMost(if greed == Greed::Batches { 10.0 } else { 3.0 }),
+            ratios.reduce(f64::max),
+        );
+    }
+    let largest = |column| {
+        Greed::ALL
+            .into_iter()
+            .filter_map(|greed| value(greed, column))
+            .reduce(f64::max)
+    };
+    report
+        .require("elections while a greedy tenant runs", AtMost(0.0), largest(ELECTIONS))
+        .require(
+            "peak memory of a member while a greedy tenant runs, in MiB",
             AtMost(MEMORY_MIB.into()),
             largest(PEAK),
         )

@@ -42,6 +42,26 @@ spec:
                 minLength: 1
                 pattern: ^[a-z][-a-z0-9]*$
                 type: string
+              copyOf:
+                description: |-
+                  Another database of the cluster, of which this one begins as a copy. It has an effect only when the resource creates
+                  the database, and cannot be changed.
+                nullable: true
+                properties:
+                  asOf:
+                    description: 'The time whose state is copied, such as 2027-01-14T09:30:00Z. The cluster must still keep its history. Default: the present.'
+                    maxLength: 64
+                    minLength: 1
+                    nullable: true
+                    type: string
+                  database:
+                    description: The name of the database that is copied.
+                    maxLength: 63
+                    pattern: ^[a-z0-9][-a-z0-9.]+[a-z0-9]$
+                    type: string
+                required:
+                - database
+                type: object
               deletionPolicy:
                 default: Retain
                 description: |-
@@ -51,6 +71,40 @@ spec:
                 - Retain
                 - Delete
                 type: string
+              limits:
+                description: |-
+                  The limits of the database, which replace those from ALTER DATABASE. If this field is removed, the limits stay as they
+                  are; set it to {} to remove them.
+                nullable: true
+                properties:
+                  maxEntities:
+                    description: The number of nodes and relationships beyond which transactions cannot add any.
+                    format: int64
+                    minimum: 0.0
+                    nullable: true
+                    type: integer
+                  maxMemoryMib:
+                    description: The memory in MiB that the database's statements may hold together on each member.
+                    format: int64
+                    maximum: 1048576.0
+                    minimum: 16.0
+                    nullable: true
+                    type: integer
+                  maxTransactions:
+                    description: The number of transactions that the database may have on each member at once.
+                    format: int64
+                    maximum: 1000000.0
+                    minimum: 1.0
+                    nullable: true
+                    type: integer
+                  transactionTimeoutMs:
+                    description: The time in milliseconds after which a transaction is ended.
+                    format: int64
+                    maximum: 1000000000.0
+                    minimum: 100.0
+                    nullable: true
+                    type: integer
+                type: object
               name:
                 description: |-
                   The name of the database, which has 3 to 63 lower-case letters, digits, dots and dashes. It cannot be changed.
@@ -126,6 +180,8 @@ spec:
           rule: self.spec.cluster == oldSelf.spec.cluster
         - message: 'a database cannot be renamed: create another KotobaDatabase'
           rule: '(has(self.spec.name) ? self.spec.name : self.metadata.name) == (has(oldSelf.spec.name) ? oldSelf.spec.name : oldSelf.metadata.name)'
+        - message: 'spec.copyOf cannot be changed: create another KotobaDatabase'
+          rule: has(self.spec.copyOf) == has(oldSelf.spec.copyOf) && (!has(self.spec.copyOf) || self.spec.copyOf == oldSelf.spec.copyOf)
     served: true
     storage: true
     subresources:

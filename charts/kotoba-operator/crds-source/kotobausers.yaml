@@ -92,6 +92,12 @@ spec:
                 nullable: true
                 pattern: ^[a-z0-9][-a-z0-9.]+[a-z0-9]$
                 type: string
+              load:
+                description: |-
+                  Whether the user may read the cluster's import files and URLs, with LOAD CSV and apoc.load.json. All users who may do
+                  so see the same files. Default false, or true in a cluster that was created by version 0.4 or earlier.
+                nullable: true
+                type: boolean
               name:
                 description: |-
                   The name of the user. It starts with a letter or digit, and may also contain the characters `-_.@`. It cannot be

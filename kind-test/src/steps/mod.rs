@@ -329,6 +329,11 @@ pub const ALL: &[Step] = &[
         "two applications get their databases and logins, and a dropped database is restored under a writer",
         life::tenants::two_databases
     ),
+    life_step!(
+        "limits",
+        "twenty databases with limits grow to five members, a greedy one is refused, and another is copied",
+        life::limits::twenty_tenants
+    ),
     step!(
         "namespace-deleted",
         "a second cluster: refused by a quota, made again on its disk, gone with it and with its namespace",

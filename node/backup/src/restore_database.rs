@@ -103,7 +103,18 @@ pub async fn restore_database(
         sender.send_changes(recovery, position_of).await?;
     }
     sender.send(Vec::new(), position_of(until)).await?;
-    sender.calls.finish_restore(sender.number, position_of(until)).await?;
+    let finished = sender
+        .calls
+        .finish_restore_with_readers(sender.number, position_of(until));
+    let readers = finished.await?;
+    if database.new_name != database.saved_name && !readers.is_empty() {
+        progress.remark(&format!(
+            "these roles can read {}: {}; the denials for {} do not apply to it",
+            database.new_name,
+            readers.join(", "),
+            database.saved_name
+        ));
+    }
     Ok(backup)
 }
 

@@ -1,6 +1,7 @@
 //! Where backups lie: a folder, or a prefix in a bucket. Each has the folder `CLUSTER_ID/BACKUP_ID` there.
 
 pub(crate) mod cloud;
+mod responses;
 
 use std::io;
 use std::ops::Range;

@@ -548,7 +548,7 @@ mod disks {
 fn objects_for_amazon_carry_the_checksum_that_object_lock_demands() {
     let checksum = |is_amazon, variable: (&str, &str)| {
         let variables = [(variable.0.to_owned(), variable.1.to_owned())];
-        let settings = crate::store::cloud::s3_settings(variables.into_iter(), is_amazon).unwrap();
+        let settings = crate::store::cloud::s3_settings(variables.into_iter(), Default::default(), is_amazon).unwrap();
         settings.get_config_value(&object_store::aws::AmazonS3ConfigKey::Checksum)
     };
     assert!(checksum(true, ("AWS_REGION", "eu-west-1")).is_some());

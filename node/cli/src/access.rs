@@ -4,7 +4,9 @@ use std::io::Write;
 
 use clap::{Args, Subcommand, ValueEnum};
 use kotoba_proto::cluster::AccessCalls;
-use kotoba_proto::v1::{ClientTls, Role, SecurityStatus, SetPolicyRequest, SetUserRequest, User};
+use kotoba_proto::v1::{
+    ClientTls, ListUsersResponse, Role, SecurityStatus, SetPolicyRequest, SetUserRequest, User, UserRights,
+};
 
 use kotoba_terminal::output::{Output, Record};
 use kotoba_terminal::{CliError, ClientArgs, login};
@@ -54,9 +56,9 @@ pub struct AccessArgs {
 pub enum RoleArg {
     /// No access
     None,
-    /// May read the graph and the cluster's status
+    /// May read the database neo4j and the cluster's status
     Reader,
-    /// May also write, and create indexes and constraints
+    /// May also write that database, and create its indexes and constraints
     Writer,
     /// May do everything, including managing users and members
     Admin,
@@ -80,10 +82,10 @@ pub(super) async fn run_user(
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
     let calls = AccessCalls(client.connect()?);
-    let users = calls.list_users().await?;
+    let ListUsersResponse { users, rights } = calls.list_users_with_rights().await?;
     let find = |name: &str| users.iter().find(|user| user.name == name);
     match command {
-        UserCommand::List => Ok(output.records(users.iter().map(record))?),
+        UserCommand::List => Ok(output.records(users.iter().map(|user| record(user, rights.get(&user.name))))?),
         UserCommand::Set {
             name,
             role,
@@ -108,14 +110,28 @@ pub(super) async fn run_user(
                     source,
                 })
                 .await?;
-            Ok(output.record(record(&user))?)
+            // An admin who has changed their own login may no longer be able to ask.
+            let listed = calls.list_users_with_rights().await.unwrap_or_default();
+            let is_current = |listed: &User| (&listed.name, listed.role) == (&user.name, user.role);
+            let rights = listed
+                .rights
+                .get(&user.name)
+                .filter(|_| listed.users.iter().any(is_current));
+            if let Some(rights) = rights.filter(|rights| role != 0 && !rights.granted_roles.is_empty()) {
+                eprintln!(
+                    "kotoba: {} keeps the granted roles {}: REVOKE ROLE takes them away",
+                    user.name,
+                    rights.granted_roles.join(", ")
+                );
+            }
+            Ok(output.record(record(&user, rights))?)
         }
         UserCommand::Remove { name } => {
             let user = find(&name).ok_or_else(|| CliError::NotFound {
                 what: format!("user {name}"),
             })?;
             calls.remove_user(name).await?;
-            Ok(output.record(record(user))?)
+            Ok(output.record(record(user, rights.get(&user.name)))?)
         }
     }
 }
@@ -160,12 +176,28 @@ fn policy(security: &SecurityStatus) -> Record {
         .field_as("member_tls", security.members_require_tls, members)
 }
 
-fn record(user: &User) -> Record {
+/// The rights are null if the member has not told them.
+fn record(user: &User, rights: Option<&UserRights>) -> Record {
+    let list = |of: fn(&UserRights) -> &Vec<String>| rights.map(|rights| of(rights).clone());
+    let text = |names: &Option<Vec<String>>| names.as_ref().map(|names| names.join(" ")).unwrap_or_default();
+    let granted = list(|rights| &rights.granted_roles);
+    let reads = list(|rights| &rights.reads);
+    let writes = list(|rights| &rights.writes);
+    let is_suspended = rights.map(|rights| rights.is_suspended);
     Record::new()
         .field("name", user.name.as_str())
         .field("role", word(user.role().as_str_name()))
         .field("has_password", user.has_password)
         .field("managed", !user.source.is_empty())
+        .field_as("granted_roles", granted.clone(), text(&granted))
+        .field_as("reads", reads.clone(), text(&reads))
+        .field_as("writes", writes.clone(), text(&writes))
+        .field_as(
+            "suspended",
+            is_suspended,
+            if is_suspended == Some(true) { "yes" } else { "" },
+        )
+        .json_only("home", rights.and_then(|rights| rights.home.clone()))
 }
 
 fn word(constant: &str) -> String {

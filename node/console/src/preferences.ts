@@ -1,12 +1,18 @@
 // What stays in this browser: theme, history, saved queries, colours and captions.
 
 import { computed, effect, signal } from "@preact/signals";
+import { asksForLogin, user } from "./database";
 
 const HISTORY_ENTRIES = 200;
 /** A longer statement has its data inside, and would fill the browser's storage. */
 const KEPT_CHARACTERS = 10_000;
-/** As in `CREATE USER`, `ALTER CURRENT USER` and `:param`. It must not reach the disk. */
-const PASSWORD = /\bpassword\s*(from\s*|=>\s*)?['"]/i;
+/** A statement or a command that may hold a credential. It must not reach the disk. */
+const CREDENTIALS = [
+  /(password|passwd|secret|token|authorization)\w*[`'"]?\s*(from\s*|=>\s*|:\s*)?['"]/i,
+  /^\s*(create|alter)\b[^]*\bpassword\b[^]*['"]/i,
+  /https?:\/\/[^\s'"]*[@?]/i,
+  /apoc\.load\.jsonParams/i,
+];
 
 /** Follows other tabs. Where the browser refuses storage, it lasts as long as the page. */
 function stored<T>(name: string, fallback: T) {
@@ -29,6 +35,22 @@ function stored<T>(name: string, fallback: T) {
   return value;
 }
 
+/** A list that each user of this browser has for themselves. */
+function ofUser<T>(name: string) {
+  const withoutLogin = stored<T[]>(name, []);
+  const byUser = stored<[string, T[]][]>(`${name}.users`, []);
+  return {
+    get value(): T[] {
+      if (!user.value) return asksForLogin.value ? [] : withoutLogin.value;
+      return byUser.value.find(([owner]) => owner === user.value)?.[1] ?? [];
+    },
+    set value(list: T[]) {
+      if (!user.value) withoutLogin.value = list;
+      else byUser.value = [...byUser.value.filter(([owner]) => owner !== user.value), [user.value, list]];
+    },
+  };
+}
+
 export interface Style {
   label: string;
   colour: string;
@@ -40,7 +62,7 @@ export interface Style {
   sizeBy?: string;
 }
 
-export const history = stored<string[]>("history", []);
+export const history = ofUser<string>("history");
 export const saved = stored<{ name: string; text: string }[]>("saved", []);
 export const styles = stored<Style[]>("styles", []);
 export const metLabels = stored<string[]>("labels", []);
@@ -55,6 +77,6 @@ export const isDark = computed(() => (theme.value === "system" ? isSystemDark.va
 effect(() => void (document.documentElement.style.colorScheme = isDark.value ? "dark" : "light"));
 
 export function remember(text: string) {
-  if (text.length > KEPT_CHARACTERS || PASSWORD.test(text)) return;
+  if (text.length > KEPT_CHARACTERS || CREDENTIALS.some((pattern) => pattern.test(text))) return;
   history.value = [text, ...history.value.filter((other) => other !== text)].slice(0, HISTORY_ENTRIES);
 }

@@ -1,5 +1,6 @@
 // A cluster that asks for a login.
 
+import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 import { button, dev, host, kotoba, open, picture, result, run, shows } from "./rig.mjs";
@@ -33,4 +34,20 @@ test("a user logs in, has the rights of the role, and logs out", async (test) =>
   await picture(page, "logged-in");
   await button(page, "Log out bob").click();
   await button(page, "Log in").waitFor();
+});
+
+test("each user has their own history, which keeps no credentials", async (test) => {
+  const page = await open(test, address);
+  const history = page.getByRole("list", { name: "History" });
+  await logIn(page, "ada", "password of ada");
+  await run(page, "RETURN 'https://example.org/a.csv?signature=hidden' AS link");
+  await shows(result(page), /signature/);
+  await run(page, "RETURN 'of ada' AS owner");
+  await shows(history, /of ada/);
+  await button(page, "Log out ada").click();
+  await logIn(page, "bob", "password of bob");
+  await run(page, "RETURN 'of bob' AS owner");
+  await shows(history, /of bob/);
+  assert.doesNotMatch(await history.innerText(), /of ada/);
+  assert.doesNotMatch(await page.evaluate(() => JSON.stringify(localStorage)), /hidden/);
 });

@@ -53,6 +53,18 @@ pub enum DatabaseCommand {
         name: Argument,
         if_not_exists: bool,
         replaces: bool,
+        copy_of: Option<Argument>,
+        /// This is the text of the expression after `OPTIONS`.
+        options: Option<String>,
+        /// This is false after `NOWAIT`. Only a copy takes long enough for that to matter.
+        waits: bool,
+    },
+    Alter {
+        name: Argument,
+        if_exists: bool,
+        is_read_only: Option<bool>,
+        /// This is the text of a map with the options that are set. It has a null for each one that is removed.
+        options: String,
     },
     Drop {
         name: Argument,
@@ -162,6 +174,17 @@ pub(crate) fn missing_parameter(name: &str) -> Error {
 }
 
 impl Administration {
+    /// Returns the text of the expression that gives the command's options.
+    pub fn options(&self) -> Option<&str> {
+        match self {
+            Administration::Database(DatabaseCommand::Create { options, .. }) => options.as_deref(),
+            Administration::Database(DatabaseCommand::Alter { options, .. }) => Some(options),
+            Administration::Database(DatabaseCommand::Drop { .. })
+            | Administration::User(_)
+            | Administration::Role(_) => None,
+        }
+    }
+
     /// Returns the text that logs and lists show in place of a statement that may contain a password.
     pub fn shown_text(&self) -> Option<&'static str> {
         let Administration::User(command) = self else {

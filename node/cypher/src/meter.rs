@@ -115,7 +115,7 @@ impl Meter {
 fn needs_more_than(bytes: usize) -> Error {
     ErrorKind::Memory.error(format!(
         "the statement needs more than {} MiB of memory: sort or collect less data, write in batches with \
-         CALL {{ }} IN TRANSACTIONS, or raise queries.memory_mib",
+         CALL {{ }} IN TRANSACTIONS, or raise queries.memory_mib or the database's maxMemoryMib",
         bytes >> 20
     ))
 }

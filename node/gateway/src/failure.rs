@@ -46,6 +46,7 @@ pub mod code {
     pub const CONSTRAINT_CREATION_FAILED: &str = "Neo.DatabaseError.Schema.ConstraintCreationFailed";
     pub const UNAUTHORIZED: &str = "Neo.ClientError.Security.Unauthorized";
     pub const TOKEN_EXPIRED: &str = "Neo.ClientError.Security.TokenExpired";
+    pub const KEYS_PENDING: &str = "Neo.TransientError.Security.AuthProviderTimeout";
     pub const FORBIDDEN: &str = "Neo.ClientError.Security.Forbidden";
     pub const RATE_LIMIT: &str = "Neo.ClientError.Security.AuthenticationRateLimit";
     pub const EXTERNAL_RESOURCE: &str = "Neo.ClientError.Statement.ExternalResourceFailed";
@@ -55,6 +56,7 @@ pub mod code {
     pub const DATABASE_NOT_FOUND: &str = "Neo.ClientError.Database.DatabaseNotFound";
     pub const DATABASE_EXISTS: &str = "Neo.ClientError.Database.ExistingDatabaseFound";
     pub const TOO_MANY_DATABASES: &str = "Neo.ClientError.Database.DatabaseLimitReached";
+    pub const DATABASE_FULL: &str = "Neo.ClientError.Database.EntityLimitReached";
     pub const UNSUPPORTED_COMMAND: &str = "Neo.ClientError.Statement.UnsupportedAdministrationCommand";
 }
 
@@ -123,7 +125,10 @@ impl From<LockError> for Failure {
 
 impl From<Busy> for Failure {
     fn from(busy: Busy) -> Self {
-        Failure::new(code::BUSY, busy)
+        match busy {
+            Busy::DatabaseTransactions(_) => Failure::new(code::TOO_MANY_TRANSACTIONS, busy),
+            Busy::Member(_) | Busy::Share(_) | Busy::DatabaseMemory(_) => Failure::new(code::BUSY, busy),
+        }
     }
 }
 

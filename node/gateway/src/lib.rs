@@ -27,7 +27,7 @@ use std::time::Duration;
 
 use admission::Admission;
 pub use changes::{Applied, BatchPage, BatchRequest, TIMESTAMP_GAP};
-pub use databases::{DatabaseRestore, Existing};
+pub use databases::{DatabaseCopy, DatabaseRestore, Existing};
 use futures::future::BoxFuture;
 pub use history::Subject;
 use key_queue::KeyQueue;
@@ -60,6 +60,7 @@ pub struct Gateway {
     statements: cypher::Statements,
     names: cypher::KnownNames,
     neighbourhoods: Mutex<Arc<Neighbourhoods>>,
+    usage: databases::DatabaseUsage,
     /// The other databases that were used on this member, by their numbers. Only the default database has any.
     others: Mutex<BTreeMap<u32, Arc<Gateway>>>,
 
@@ -94,6 +95,7 @@ impl Gateway {
     ) -> Self {
         Gateway {
             name: DEFAULT_DATABASE.into(),
+            usage: databases::DatabaseUsage::default(),
             others: Mutex::default(),
             rules_turn: Arc::default(),
             sequences: Arc::new(Sequences::new(meta.clone())),

@@ -7,7 +7,7 @@ use futures::future::BoxFuture;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_transaction::{MAX_TRANSACTION_BYTES, ReadError, Transaction};
 
-use crate::admission::{COPIES, ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
+use crate::admission::{COPIES, Client, Grant, UNCOUNTED_BYTES, on_own_thread};
 use crate::operations::Outcome;
 use crate::{Gateway, OperationError, OperationRequest};
 
@@ -16,7 +16,7 @@ const SHORT_BYTES: usize = 2 << 20;
 
 #[derive(Clone, Copy)]
 pub enum Class {
-    Short(ClientId),
+    Short(Client),
     Long,
 }
 
@@ -31,10 +31,14 @@ impl Gateway {
     /// Applies all operations in one transaction, or none; a request that comes again is answered as it was.
     pub fn execute(
         self: Arc<Self>,
-        client: ClientId,
+        client: Client,
         request: OperationRequest,
     ) -> BoxFuture<'static, Result<Outcome, OperationError>> {
         Box::pin(async move {
+            let options = self.options();
+            let client = self.as_tenant_with(client, &options);
+            let place = self.take_transaction_place(&options);
+            let _place = place.map_err(|busy| OperationError::Transient(busy.to_string()))?;
             match self.execute_as(Class::Short(client), &request).await {
                 Err(OperationError::Long) => Box::pin(self.execute_long(client, request)).await,
                 settled => settled,
@@ -44,7 +48,7 @@ impl Gateway {
 
     async fn execute_long(
         self: Arc<Self>,
-        client: ClientId,
+        client: Client,
         request: OperationRequest,
     ) -> Result<Outcome, OperationError> {
         // Not of the requests' budget, of which it may hold a part already.

@@ -22,6 +22,7 @@ use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use crate::exactly_once::Place;
+use crate::failure::{Failure, code};
 use crate::key_queue::{QueueGuard, at_front};
 use crate::long_writes::{Class, Counted};
 use crate::{Gateway, spread};
@@ -92,7 +93,7 @@ pub enum OperationError {
     NeverIssued(Timestamp),
     #[error("sequence {0} of this client was used for another request: give each request a sequence of its own")]
     OtherContent(u64),
-    /// The cluster is read-only, or a follower.
+    /// The cluster or the database is read-only, the cluster is a follower, or the database has reached `maxEntities`.
     #[error("{0}")]
     ReadOnly(String),
     #[error("the database was dropped")]
@@ -253,6 +254,7 @@ impl Gateway {
         let mut next = || sequences.next().expect("a sequence was taken for every creation");
         let schema = self.schemas.get()?.for_writers;
         self.check_takes_operations()?;
+        self.check_access(&schema.options).map_err(of_options)?;
         let mut batch = Batch::new(request.operations.to_vec(), ids.slot, &mut next)?.under(&schema);
         let commit = Commit {
             slot: ids.slot,
@@ -267,6 +269,7 @@ impl Gateway {
                 at_front(&mut standing.front, work).await
             }
             Step::Done(mutation) => {
+                let _pending = self.admit_entities(&mutation, &schema).await.map_err(of_options)?;
                 let (writes, conditions, results) = to_write(mutation, commit)?;
                 let committed = match &mut standing.locks {
                     None if writes.size_bytes() <= MAX_BYTES_AT_ONCE => {
@@ -327,6 +330,8 @@ impl Gateway {
                 Step::Done(mutation) => break mutation,
             }
         };
+        let schema = self.schemas.get()?.for_writers;
+        let _pending = self.admit_entities(&mutation, &schema).await.map_err(of_options)?;
         let (writes, conditions, results) = to_write(mutation, commit)?;
         let committed = self.commit_alone(transaction, writes, locks).await;
         self.note_lock_out(&committed, locks);
@@ -441,6 +446,15 @@ fn explain(error: CommitError, conditions: &[Condition], place: Option<&Place>) 
         CommitError::DiskFull(cause) => OperationError::DiskFull(cause),
         CommitError::UnknownOutcome(_) => OperationError::UnknownOutcome(error.to_string()),
         CommitError::Broken(cause) => OperationError::Broken(cause),
+    }
+}
+
+/// Converts the failure of a check of the database's options.
+fn of_options(failure: Failure) -> OperationError {
+    match failure.code {
+        code::ACCESS_MODE | code::DATABASE_FULL => OperationError::ReadOnly(failure.message),
+        code::DATABASE_NOT_FOUND => OperationError::Dropped,
+        _ => OperationError::Transient(failure.message),
     }
 }
 

@@ -28,7 +28,7 @@ use tokio::time::timeout;
 use self::class::{Class, SHORT_BYTES, Work};
 use self::optimistic::RowBuffer;
 use crate::Gateway;
-use crate::admission::{Admission, Busy, ClientId, Grant};
+use crate::admission::{Admission, Busy, Client, Grant};
 use crate::snapshot::{Reading, Snapshot, Snapshots};
 
 /// Parts of an answer that wait for a slow client; then the query waits. With rows of at most a megabyte each part stays
@@ -148,9 +148,11 @@ pub type Parts<P> = mpsc::Sender<Result<P, QueryError>>;
 
 impl Gateway {
     /// Runs a query and sends its rows; waits while the receiver is full, and stops when it is gone.
-    pub async fn query(self: Arc<Self>, client: ClientId, ask: QueryRequest, parts: Parts<impl Part>) {
+    pub async fn query(self: Arc<Self>, client: Client, ask: QueryRequest, parts: Parts<impl Part>) {
+        let of_database = self.options().limits.transaction_timeout_ms;
         answer(
-            self.request_timeout,
+            self.request_timeout
+                .min(of_database.map_or(Duration::MAX, Duration::from_millis)),
             &parts,
             std::pin::pin!(self.admit_query(client, ask, &parts)),
         )
@@ -181,7 +183,7 @@ struct RunningQuery<'a, P> {
     /// Of the cluster's formats.
     level: u32,
     class: Class,
-    client: ClientId,
+    client: Client,
     /// Of a short query, until it has read all.
     short_grant: Option<Grant>,
     parts: &'a Parts<P>,

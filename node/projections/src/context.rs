@@ -79,6 +79,7 @@ impl<'a> Context<'a> {
         let task = Arc::new(Task {
             key: Key {
                 database: self.caller.database,
+                database_name: self.caller.database_name.clone(),
                 name: checked_name("jobId", &id)?,
                 user: self.caller.user.clone(),
             },
@@ -141,6 +142,7 @@ impl<'a> Context<'a> {
     pub fn own_key(&self, name: &str) -> Key {
         Key {
             database: self.caller.database,
+            database_name: self.caller.database_name.clone(),
             name: name.to_owned(),
             user: self.owner.get().unwrap_or(&self.caller.user).clone(),
         }

@@ -48,6 +48,7 @@ pub fn run(host: &dyn Host, store: &Store, caller: &Caller, call: &Call) -> Resu
         "gds.graph.filter" => project::from_projection(context),
         "gds.graph.exists" => catalogue::exists(context),
         "gds.graph.list" => catalogue::list(context),
+        "kotoba.projections" => catalogue::list_all(context),
         "gds.graph.drop" => catalogue::drop(context),
         "gds.listProgress" => catalogue::list_progress(context),
         "gds.graph.nodeProperty.stream" | "gds.graph.nodeProperties.stream" => catalogue::nodes::stream(context),

@@ -17,6 +17,7 @@ pub struct Store {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Key {
     pub database: u32,
+    pub database_name: String,
     pub name: String,
     pub user: String,
 }
@@ -39,6 +40,11 @@ impl Store {
     /// Drops the projections of the databases that do not pass a test.
     pub fn retain_databases(&self, exists: impl Fn(u32) -> bool) {
         self.projections().retain(|key, _| exists(key.database));
+    }
+
+    /// Drops the projections of the users who do not pass a test.
+    pub fn retain_users(&self, is_active: impl Fn(&str) -> bool) {
+        self.projections().retain(|key, _| is_active(&key.user));
     }
 
     pub(crate) fn projections(&self) -> MutexGuard<'_, BTreeMap<Key, Arc<Projection>>> {

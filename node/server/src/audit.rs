@@ -1,4 +1,4 @@
-//! The audit log: one line of JSON for each login, refusal and call of weight. It never has a password, a query or a value.
+//! The audit log: one line of JSON for each login, refusal and call of weight. It never has a password or a value.
 //!
 //! It has a writer of its own, so no log filter silences it and no request waits for it.
 
@@ -31,6 +31,8 @@ pub enum Event {
     Call,
     /// Of a user, or of the policy.
     Change,
+    /// A transaction whose writes were logged has ended.
+    Outcome,
 }
 
 #[derive(Serialize)]
@@ -43,6 +45,13 @@ pub struct Entry<'a> {
     pub by: &'static str,
     pub from: IpAddr,
     pub call: &'static str,
+    #[serde(skip_serializing_if = "str::is_empty")]
+    pub database: &'a str,
+    #[serde(skip_serializing_if = "str::is_empty")]
+    pub transaction: &'a str,
+    /// The text of a statement without its literals.
+    #[serde(skip_serializing_if = "str::is_empty")]
+    pub statement: &'a str,
     #[serde(skip_serializing_if = "str::is_empty")]
     pub detail: &'a str,
 }
@@ -129,6 +138,9 @@ impl Audit {
             by,
             from,
             call,
+            database: "",
+            transaction: "",
+            statement: "",
             detail,
         });
     }

@@ -89,7 +89,7 @@ impl Member {
             let metrics = Arc::new(Metrics::new(process.clone()));
             let cancel = process.cancel.clone();
             let (mut for_clients, mut for_others) = (Servers::new(), Servers::new());
-            let authorizer = Authorizer::new(process.clone());
+            let authorizer = Authorizer::new(process.clone(), metrics.client_connections.max());
             let audit_writer = process.audit.clone().write_lines(process.cancel.clone());
             for_others.spawn(audit_writer.map(Ok));
             if process.config.security.tls_dir.is_some() {

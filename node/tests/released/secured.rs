@@ -257,6 +257,13 @@ impl Session<'_> {
                 let arguments = question.command.unwrap();
                 let mut found = self.command(&arguments).unwrap();
                 let mut recorded = question.answer.as_array().unwrap().clone();
+                if arguments == ["user", "list"] {
+                    // A later release may add fields.
+                    for user in &mut found {
+                        let fields = user.as_object_mut().unwrap();
+                        fields.retain(|name, _| recorded[0].get(name).is_some());
+                    }
+                }
                 found.sort_by_cached_key(Value::to_string);
                 recorded.sort_by_cached_key(Value::to_string);
                 assert_eq!(found, recorded, "{arguments:?}");

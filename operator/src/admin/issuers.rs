@@ -16,8 +16,23 @@ impl Admin {
         call(self, target, Port::Users, send).await
     }
 
-    pub async fn set_issuer(&self, target: &Target, request: v1::SetIssuerRequest) -> Result<(), CallError> {
-        let send = async |channel| IssuerServiceClient::<Channel>::new(channel).set_issuer(request).await;
+    pub async fn set_issuer(
+        &self,
+        target: &Target,
+        settings: v1::SetIssuerRequest,
+        options: Option<v1::IssuerOptions>,
+    ) -> Result<(), CallError> {
+        let send = async |channel| {
+            let mut client = IssuerServiceClient::<Channel>::new(channel);
+            // An older image has only the first of these calls.
+            if options.is_none() {
+                return client.set_issuer(settings).await;
+            }
+            let settings = Some(settings);
+            client
+                .set_issuer_with_options(v1::SetIssuerWithOptionsRequest { settings, options })
+                .await
+        };
         call(self, target, Port::Users, send).await.map(drop)
     }
 

@@ -25,10 +25,32 @@ impl Admin {
         call(self, target, Port::Users, send).await.map(drop)
     }
 
+    pub async fn copy_database(&self, target: &Target, request: v1::CopyDatabaseRequest) -> Result<(), CallError> {
+        let send = async |channel| {
+            ResourceServiceClient::<Channel>::new(channel)
+                .copy_database(request)
+                .await
+        };
+        call(self, target, Port::Users, send).await.map(drop)
+    }
+
     pub async fn note_database(&self, target: &Target, request: v1::NoteDatabaseRequest) -> Result<(), CallError> {
         let send = async |channel| {
             ResourceServiceClient::<Channel>::new(channel)
                 .note_database(request)
+                .await
+        };
+        call(self, target, Port::Users, send).await.map(drop)
+    }
+
+    pub async fn set_database_limits(
+        &self,
+        target: &Target,
+        request: v1::SetDatabaseLimitsRequest,
+    ) -> Result<(), CallError> {
+        let send = async |channel| {
+            ResourceServiceClient::<Channel>::new(channel)
+                .set_database_limits(request)
                 .await
         };
         call(self, target, Port::Users, send).await.map(drop)

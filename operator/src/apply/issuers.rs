@@ -26,9 +26,9 @@ pub async fn change_issuers(
             .await;
         failure = failure.or(removed.err().map(|error| describe(issuer, error)));
     }
-    for request in &plan.set {
+    for (request, options) in &plan.set {
         let issuer = request.issuer.as_ref().map_or("", |issuer| &issuer.name);
-        let set = admin.set_issuer(&member, request.clone()).await;
+        let set = admin.set_issuer(&member, request.clone(), options.clone()).await;
         failure = failure.or(set.err().map(|error| describe(issuer, error)));
     }
     failure

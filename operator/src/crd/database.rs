@@ -27,7 +27,9 @@ pub(super) const DATABASE_NAME: &str = r"^[a-z0-9][-a-z0-9.]+[a-z0-9]$";
     validation = Rule::new("size(self.metadata.name) <= 63").message("the name must have at most 63 characters"),
     validation = Rule::new("self.spec.cluster == oldSelf.spec.cluster").message("spec.cluster cannot be changed: create another KotobaDatabase"),
     validation = Rule::new("(has(self.spec.name) ? self.spec.name : self.metadata.name) == (has(oldSelf.spec.name) ? oldSelf.spec.name : oldSelf.metadata.name)")
-        .message("a database cannot be renamed: create another KotobaDatabase")
+        .message("a database cannot be renamed: create another KotobaDatabase"),
+    validation = Rule::new("has(self.spec.copyOf) == has(oldSelf.spec.copyOf) && (!has(self.spec.copyOf) || self.spec.copyOf == oldSelf.spec.copyOf)")
+        .message("spec.copyOf cannot be changed: create another KotobaDatabase")
 )]
 #[serde(rename_all = "camelCase")]
 pub struct KotobaDatabaseSpec {
@@ -45,6 +47,53 @@ pub struct KotobaDatabaseSpec {
     /// this resource has not created is always kept, and so is one whose resource is deleted while no operator runs. Default Retain.
     #[serde(default)]
     pub deletion_policy: DeletionPolicy,
+
+    /// The limits of the database, which replace those from ALTER DATABASE. If this field is removed, the limits stay as they
+    /// are; set it to {} to remove them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub limits: Option<DatabaseLimits>,
+
+    /// Another database of the cluster, of which this one begins as a copy. It has an effect only when the resource creates
+    /// the database, and cannot be changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub copy_of: Option<CopySource>,
+}
+
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct CopySource {
+    /// The name of the database that is copied.
+    #[schemars(length(max = 63), regex(pattern = DATABASE_NAME))]
+    pub database: String,
+
+    /// The time whose state is copied, such as 2027-01-14T09:30:00Z. The cluster must still keep its history. Default: the present.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 64))]
+    pub as_of: Option<String>,
+}
+
+#[derive(KubeSchema, Clone, Copy, Debug, Default, PartialEq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct DatabaseLimits {
+    /// The number of transactions that the database may have on each member at once.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 1_000_000))]
+    pub max_transactions: Option<i64>,
+
+    /// The memory in MiB that the database's statements may hold together on each member.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 16, max = 1_048_576))]
+    pub max_memory_mib: Option<i64>,
+
+    /// The time in milliseconds after which a transaction is ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 100, max = 1_000_000_000))]
+    pub transaction_timeout_ms: Option<i64>,
+
+    /// The number of nodes and relationships beyond which transactions cannot add any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0))]
+    pub max_entities: Option<i64>,
 }
 
 #[derive(JsonSchema, Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]

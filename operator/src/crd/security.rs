@@ -95,14 +95,26 @@ pub struct AdmittedNamespace {
 #[serde(rename_all = "camelCase")]
 #[x_kube(validation = Rule::new("self.name != 'kubernetes'")
     .message("the issuer kubernetes is reserved for access.serviceAccounts: choose another name"))]
+#[x_kube(validation = Rule::new("has(self.keysUrl) || self.url.startsWith('https://')")
+    .message("url must begin with https://, unless keysUrl is set"))]
 pub struct TokenIssuer {
     /// A name of at most 15 characters. The users of the issuer are called NAME:SUBJECT.
     #[schemars(length(max = 15), regex(pattern = "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"))]
     pub name: String,
 
-    /// The value of the claim `iss` in the tokens. The keys are found by OpenID Connect discovery at this URL.
-    #[schemars(length(max = 512), regex(pattern = "^https://"))]
+    /// The value of the claim `iss` in the tokens. Without keysUrl, the keys are found by OpenID Connect discovery at this URL.
+    #[schemars(length(min = 1, max = 512))]
     pub url: String,
+
+    /// The address of the issuer's JSON Web Key Set. Set it if the issuer has another address inside Kubernetes than in `iss`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 512), regex(pattern = "^https://"))]
+    pub keys_url: Option<String>,
+
+    /// The claim that names the user. Choose one that users cannot set themselves. Default sub.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 512))]
+    pub user_claim: Option<String>,
 
     /// The value that the claim `aud` of a token must contain.
     #[schemars(length(min = 1, max = 512))]

@@ -82,6 +82,11 @@ pub struct KotobaUserSpec {
     #[schemars(length(max = 64))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["database".into()]))]
     pub grants: Vec<Grant>,
+
+    /// Whether the user may read the cluster's import files and URLs, with LOAD CSV and apoc.load.json. All users who may do
+    /// so see the same files. Default false, or true in a cluster that was created by version 0.4 or earlier.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub load: Option<bool>,
 }
 
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]

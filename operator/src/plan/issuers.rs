@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use kotoba_proto::SERVICE_ACCOUNT_ISSUER;
-use kotoba_proto::v1::{GroupRole, Issuer, ListedIssuer, SetIssuerRequest};
+use kotoba_proto::v1::{GroupRole, Issuer, IssuerOptions, ListedIssuer, SetIssuerRequest};
 
 use super::sure_catalogue;
 use crate::crd::{ConditionType, TokenIssuer, condition_of};
@@ -15,7 +15,7 @@ const DEFAULT_GROUPS_CLAIM: &str = "groups";
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct IssuerPlan {
-    pub set: Vec<SetIssuerRequest>,
+    pub set: Vec<(SetIssuerRequest, Option<IssuerOptions>)>,
     pub remove: Vec<String>,
     /// The issuers that shall have a job. If this is none, the jobs stay as they are.
     pub jobs: Option<Vec<TokenIssuer>>,
@@ -40,7 +40,12 @@ pub(super) fn plan(cluster: &ValidatedCluster, observed: &Observed, is_held: boo
     let mut jobs = Vec::new();
     for issuer in cluster.security.issuers() {
         let present = listed_issuer(listed, &issuer.name);
-        plan.set_unless_equal(of_spec(issuer), None, present);
+        let options = IssuerOptions {
+            user_claim: issuer.user_claim.clone(),
+            keys_url: issuer.keys_url.clone(),
+        };
+        let options = Some(options).filter(|options| *options != IssuerOptions::default());
+        plan.set_unless_equal(of_spec(issuer), options, None, present);
         plan.is_waiting |= present.is_none_or(|present| present.key_count == 0);
         let has_certificate = observed.secrets.own(&cluster.name.issuer_job(&issuer.name)).is_some();
         jobs.extend((present.is_some() && has_certificate).then(|| issuer.clone()));
@@ -48,7 +53,12 @@ pub(super) fn plan(cluster: &ValidatedCluster, observed: &Observed, is_held: boo
     plan.jobs = Some(jobs);
     if let Some(Ok(kubernetes)) = &observed.issuers.kubernetes {
         let present = listed_issuer(listed, SERVICE_ACCOUNT_ISSUER);
-        plan.set_unless_equal(of_kubernetes(cluster, kubernetes), Some(&kubernetes.keys), present);
+        plan.set_unless_equal(
+            of_kubernetes(cluster, kubernetes),
+            None,
+            Some(&kubernetes.keys),
+            present,
+        );
     }
     let is_wanted = |name: &str| match name {
         SERVICE_ACCOUNT_ISSUER => cluster.security.accepts_service_accounts(),
@@ -75,18 +85,26 @@ impl IssuerPlan {
     }
 
     /// The bindings of subjects belong to the users, so they stay.
-    fn set_unless_equal(&mut self, mut wanted: Issuer, keys: Option<&String>, present: Option<&ListedIssuer>) {
+    fn set_unless_equal(
+        &mut self,
+        mut wanted: Issuer,
+        options: Option<IssuerOptions>,
+        keys: Option<&String>,
+        present: Option<&ListedIssuer>,
+    ) {
+        let has_options = present.is_some_and(|present| present.options == options);
         let present = present.and_then(|present| present.issuer.as_ref());
         let keeps_subjects = |present: &&Issuer| present.url == wanted.url;
         wanted.bindings = present
             .filter(keeps_subjects)
             .map(|present| present.bindings.clone())
             .unwrap_or_default();
-        if present != Some(&wanted) {
-            self.set.push(SetIssuerRequest {
+        if present != Some(&wanted) || !has_options {
+            let settings = SetIssuerRequest {
                 issuer: Some(wanted),
                 keys: keys.cloned(),
-            });
+            };
+            self.set.push((settings, options));
         }
     }
 }

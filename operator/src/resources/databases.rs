@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use kotoba_proto::v1::{CreateDatabaseRequest, DropDatabaseRequest, ListedDatabase, NoteDatabaseRequest};
+use kotoba_proto::v1::{
+    self, CreateDatabaseRequest, DropDatabaseRequest, ListedDatabase, NoteDatabaseRequest, SetDatabaseLimitsRequest,
+};
 use kube::ResourceExt;
 use kube::api::{Api, PostParams};
 use serde::{Deserialize, Serialize};
@@ -12,7 +14,7 @@ use super::kinds::{Listed, Managed, NOT_FOUND};
 use super::watched::LastSeen;
 use super::{NAME_TAKEN, PENDING, Progress, failed};
 use crate::apply;
-use crate::crd::{DeletionPolicy, KotobaDatabase};
+use crate::crd::{CopySource, DeletionPolicy, KotobaDatabase};
 use crate::reconcile::{Error, still_leading};
 use crate::refusal::is_namespace_ending;
 use crate::status::Verdict;
@@ -106,18 +108,25 @@ async fn keep(
         None => {
             still_leading(cluster.context)?;
             let name = name.to_owned();
+            if let Some(source) = resource.spec.copy_of.clone() {
+                return begin_copy(cluster, name, note, source).await;
+            }
             let created = admin
                 .create_database(&cluster.member, CreateDatabaseRequest { name, note })
                 .await;
             created.map_err(failed("create the database"))?;
         }
         Some(database) if database.is_restoring => {
-            return Ok(Verdict::no(PENDING, format!("the database {name} is being restored")));
+            return Ok(Verdict::no(
+                PENDING,
+                format!("the database {name} is being restored or copied"),
+            ));
         }
         Some(database) if !database.is_online => {
             return Ok(Verdict::no(PENDING, format!("the database {name} is being created")));
         }
         Some(_) if creator != resource.metadata.name => {
+            set_limits(cluster, resource, database).await?;
             let message =
                 format!("the database {name} is online; this resource has not created it, and will never drop it");
             return Ok(Verdict::yes(ADOPTED, message));
@@ -125,6 +134,7 @@ async fn keep(
         Some(database) if database.note != note => set_note(cluster, database, note).await?,
         Some(_) => {}
     }
+    set_limits(cluster, resource, database).await?;
     let fate = match resource.spec.deletion_policy {
         DeletionPolicy::Retain => "is kept",
         DeletionPolicy::Delete => "is dropped",
@@ -133,6 +143,58 @@ async fn keep(
         CREATED,
         format!("the database {name} is online, and {fate} when this resource is deleted"),
     ))
+}
+
+async fn begin_copy(cluster: &Reached<'_>, name: String, note: String, source: CopySource) -> Result<Verdict, Error> {
+    let is_source = |database: &ListedDatabase| database.name == source.database && database.is_online;
+    if !cluster.listed.databases.iter().any(is_source) {
+        let message = format!(
+            "the database {}, which spec.copyOf names, is not online",
+            source.database
+        );
+        return Ok(Verdict::no(PENDING, message));
+    }
+    let message = format!("the database {name} is being copied from {}", source.database);
+    let request = v1::CopyDatabaseRequest {
+        name,
+        note,
+        source: source.database,
+        as_of: source.as_of,
+    };
+    let begun = cluster.context.admin.copy_database(&cluster.member, request).await;
+    begun.map_err(failed("copy the database"))?;
+    Ok(Verdict::no(PENDING, message))
+}
+
+/// `database` is none if this pass has created it.
+async fn set_limits(
+    cluster: &Reached<'_>,
+    resource: &KotobaDatabase,
+    database: Option<&ListedDatabase>,
+) -> Result<(), Error> {
+    let Some(limits) = resource.spec.limits else {
+        return Ok(());
+    };
+    let wanted = v1::DatabaseLimits {
+        max_transactions: limits.max_transactions.map(i64::cast_unsigned),
+        max_memory_mib: limits.max_memory_mib.map(i64::cast_unsigned),
+        transaction_timeout_ms: limits.transaction_timeout_ms.map(i64::cast_unsigned),
+        max_entities: limits.max_entities.map(i64::cast_unsigned),
+    };
+    if wanted == database.and_then(|database| database.limits).unwrap_or_default() {
+        return Ok(());
+    }
+    still_leading(cluster.context)?;
+    let request = SetDatabaseLimitsRequest {
+        name: resource.target(),
+        limits: Some(wanted),
+    };
+    let set = cluster
+        .context
+        .admin
+        .set_database_limits(&cluster.member, request)
+        .await;
+    set.map_err(failed("set the limits of the database"))
 }
 
 /// Drops the database of a resource that is gone, or else removes its note. Returns whether it was dropped.

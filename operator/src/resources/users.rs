@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use kotoba_proto::WITHOUT_LOAD;
 use kotoba_proto::v1::{self, ListedUser, ManagedUser, RemoveManagedUserRequest, SetManagedUserRequest};
 use kube::ResourceExt;
 
@@ -83,7 +84,7 @@ impl Users<'_> {
         }
         let stored = self.stored.get(&resource.target()).cloned().unwrap_or_default();
         let before = stored.user.clone().unwrap_or_default();
-        let mut wanted = wanted_user(resource);
+        let mut wanted = wanted_user(resource, self.cluster.listed.withholds_load);
         let mut troubles = Vec::new();
         if let Some(trouble) = self.trouble_of_service_account(&wanted) {
             wanted.service_account = None;
@@ -182,8 +183,13 @@ impl Users<'_> {
 }
 
 /// Returns the user without the source of its password.
-fn wanted_user(resource: &KotobaUser) -> ManagedUser {
+fn wanted_user(resource: &KotobaUser, withholds_load: bool) -> ManagedUser {
     let spec = &resource.spec;
+    let ending = if spec.load.unwrap_or(!withholds_load) {
+        ""
+    } else {
+        WITHOUT_LOAD
+    };
     let role_name = |role| match role {
         GrantedRole::Reader => "reader",
         GrantedRole::Editor => "editor",
@@ -203,7 +209,7 @@ fn wanted_user(resource: &KotobaUser) -> ManagedUser {
         source: String::new(),
         home: home.map(|home| database_name(home).to_owned()),
         grants: grants
-            .map(|(database, role)| (database.to_owned(), role.to_owned()))
+            .map(|(database, role)| (database.to_owned(), format!("{role}{ending}")))
             .collect(),
         service_account: spec.service_account.as_ref().map(|account| {
             let namespace = account.namespace.clone().or(resource.namespace()).unwrap_or_default();

@@ -470,3 +470,64 @@ async fn a_resource_is_stalled_when_its_wait_cannot_end_by_itself() {
     world.pass_over_resources().await;
     assert!(world.is_stalled(USERS, "app"));
 }
+
+#[tokio::test]
+async fn limits_follow_the_resource_and_a_copy_waits_for_its_source() {
+    let world = closed().await;
+    let limit_of = |name: &str| {
+        let mut state = world.database.state();
+        let mut databases = state.secured().resources.databases.iter();
+        let limits = databases.find(|database| database.name == name).unwrap().limits;
+        limits.and_then(|limits| limits.max_transactions)
+    };
+    let copy_of = json!({ "database": "shop", "asOf": "2027-01-14T09:30:00Z" });
+    world.apply(
+        DATABASES,
+        "staging",
+        json!({ "copyOf": copy_of, "limits": { "maxTransactions": 5 } }),
+    );
+    assert_eq!(world.readiness(DATABASES, "staging").await, "False Pending");
+    assert!(world.databases().is_empty());
+
+    world.apply(DATABASES, "shop", json!({ "limits": { "maxTransactions": 50 } }));
+    assert_eq!(world.readiness(DATABASES, "shop").await, "True Created");
+    assert_eq!(limit_of("shop"), Some(50));
+    assert_eq!(world.readiness(DATABASES, "staging").await, "False Pending");
+    {
+        let mut state = world.database.state();
+        let resources = &mut state.secured().resources;
+        let [copy] = &resources.copies[..] else {
+            panic!("{:?}", resources.copies);
+        };
+        assert_eq!((&*copy.source, copy.as_of()), ("shop", "2027-01-14T09:30:00Z"));
+        resources.databases[0].limits = None;
+        resources.databases[1].is_restoring = false;
+        resources.databases[1].is_online = true;
+    }
+    assert_eq!(world.readiness(DATABASES, "staging").await, "True Created");
+    assert_eq!([limit_of("shop"), limit_of("staging")], [Some(50), Some(5)]);
+    let changes = world.database.state().secured().resources.changes;
+    world.pass_over_resources().await;
+    assert_eq!(world.database.state().secured().resources.changes, changes);
+}
+
+#[tokio::test]
+async fn a_user_may_load_by_default_only_in_an_upgraded_cluster() {
+    for (withholds_load, load, role) in [
+        (false, None, "reader"),
+        (false, Some(false), "reader_without_load"),
+        (true, None, "reader_without_load"),
+        (true, Some(true), "reader"),
+    ] {
+        let world = closed().await;
+        world.database.state().secured().resources.withholds_load = withholds_load;
+        let grants = json!([{ "database": "neo4j", "role": "Reader" }]);
+        world.apply(
+            USERS,
+            "app",
+            json!({ "certificateSecret": "app", "grants": grants, "load": load }),
+        );
+        world.pass_over_resources().await;
+        assert_eq!(world.managed_user("app").unwrap().grants["neo4j"], role);
+    }
+}

@@ -17,10 +17,14 @@ pub struct AccessCalls(pub KotobaCluster);
 
 impl AccessCalls {
     pub async fn list_users(&self) -> Result<Vec<User>, ClusterError> {
+        Ok(self.list_users_with_rights().await?.users)
+    }
+
+    pub async fn list_users_with_rights(&self) -> Result<crate::v1::ListUsersResponse, ClusterError> {
         let listed = self.call(ListUsersRequest {}, |mut client, request| async move {
             client.list_users(request).await
         });
-        Ok(listed.await?.users)
+        listed.await
     }
 
     pub async fn set_user(&self, request: SetUserRequest) -> Result<(), ClusterError> {

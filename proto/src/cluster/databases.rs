@@ -49,11 +49,16 @@ impl DatabaseCalls {
     }
 
     pub async fn finish_restore(&self, number: u32, position: u64) -> Result<(), ClusterError> {
+        self.finish_restore_with_readers(number, position).await.map(drop)
+    }
+
+    /// Finishes a restore, and returns the roles by which some user or group may read the database.
+    pub async fn finish_restore_with_readers(&self, number: u32, position: u64) -> Result<Vec<String>, ClusterError> {
         let request = FinishDatabaseRestoreRequest { number, position };
         let finished = self.call(request, |mut client, request| async move {
             client.finish_database_restore(request).await
         });
-        finished.await.map(drop)
+        Ok(finished.await?.reading_roles)
     }
 
     async fn call<M: Clone, T, Answer: Future<Output = Result<Response<T>, Status>>>(

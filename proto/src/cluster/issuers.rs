@@ -6,7 +6,10 @@ use super::KotobaCluster;
 use super::routes::Routed;
 use crate::ClusterError;
 use crate::v1::issuer_service_client::IssuerServiceClient;
-use crate::v1::{ListIssuersRequest, ListedIssuer, RemoveIssuerRequest, SetIssuerKeysRequest, SetIssuerRequest};
+use crate::v1::{
+    AwaitKeyRequestRequest, IssuerOptions, ListIssuersRequest, ListedIssuer, RemoveIssuerRequest, SetIssuerKeysRequest,
+    SetIssuerRequest, SetIssuerWithOptionsRequest,
+};
 
 /// `IssuerService` of issuers.proto, which describes the calls.
 #[derive(Clone)]
@@ -25,6 +28,30 @@ impl IssuerCalls {
             client.set_issuer(request).await
         });
         set.await.map(drop)
+    }
+
+    pub async fn set_with_options(
+        &self,
+        settings: SetIssuerRequest,
+        options: IssuerOptions,
+    ) -> Result<(), ClusterError> {
+        let request = SetIssuerWithOptionsRequest {
+            settings: Some(settings),
+            options: Some(options),
+        };
+        let set = self.call(request, |mut client, request| async move {
+            client.set_issuer_with_options(request).await
+        });
+        set.await.map(drop)
+    }
+
+    /// Waits some seconds. Returns whether the issuer's counter of key requests differs from `seen`.
+    pub async fn await_key_request(&self, name: String, seen: u64) -> Result<bool, ClusterError> {
+        let answer = self.call(
+            AwaitKeyRequestRequest { name, seen },
+            |mut client, request| async move { client.await_key_request(request).await },
+        );
+        Ok(answer.await?.is_requested)
     }
 
     pub async fn set_keys(&self, request: SetIssuerKeysRequest) -> Result<(), ClusterError> {

@@ -12,6 +12,7 @@ pub mod gitops;
 pub mod growth;
 pub mod import;
 pub mod isolation;
+pub mod limits;
 pub mod logins;
 pub mod long_waits;
 pub mod maintenance;

@@ -10,6 +10,7 @@ use object_store::path::Path;
 use object_store::prefix::PrefixStore;
 use object_store::{Certificate, ClientOptions, ObjectStore, RetryConfig};
 
+use super::responses::Connector;
 use super::{Store, StoreOptions};
 
 /// One object, up to 16 MiB, may take so many times the patience.
@@ -79,9 +80,9 @@ pub(super) fn open(cloud: Cloud, place: &str, options: &StoreOptions) -> Result<
 }
 
 fn amazon(request: Request<'_>) -> Result<Bucket, String> {
-    let mut builder = s3_settings(environment(), request.endpoint.is_none())?
+    let mut builder = s3_settings(environment(), request.client, request.endpoint.is_none())?
         .with_bucket_name(request.bucket)
-        .with_client_options(request.client)
+        .with_http_connector(Connector)
         .with_retry(request.retry)
         // Not every server has the call for many at once.
         .with_disable_bulk_delete(true);
@@ -90,6 +91,11 @@ fn amazon(request: Request<'_>) -> Result<Bucket, String> {
         builder = builder.with_config(AmazonS3ConfigKey::S3Endpoint, endpoint);
     }
     let has_keys = builder.get_config_value(&AmazonS3ConfigKey::AccessKeyId).is_some();
+    if !has_keys && is_set("AWS_PROFILE") && !is_set("AWS_WEB_IDENTITY_TOKEN_FILE") {
+        let message = "AWS_PROFILE is not supported: set the keys with `eval \"$(aws configure export-credentials --format env)\"`, \
+            or unset it to use the identity of the machine";
+        return Err(message.to_owned());
+    }
     Ok(Bucket {
         objects: Box::new(builder.build().map_err(|error| error.to_string())?),
         missing_keys: (!has_keys).then_some("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"),
@@ -98,9 +104,11 @@ fn amazon(request: Request<'_>) -> Result<Bucket, String> {
 
 pub(crate) fn s3_settings(
     variables: impl Iterator<Item = (String, String)>,
+    client: ClientOptions,
     is_amazon: bool,
 ) -> Result<AmazonS3Builder, String> {
-    let mut builder = AmazonS3Builder::new();
+    // The variables come second, because some of them, such as AWS_PROXY_URL, are options of the client.
+    let mut builder = AmazonS3Builder::new().with_client_options(client);
     for (key, value) in settings(variables, "AWS_")? {
         builder = builder.with_config(key, value);
     }
@@ -134,6 +142,7 @@ fn google(request: Request<'_>) -> Result<Bucket, String> {
     let has_keys = keys.iter().any(|key| builder.get_config_value(key).is_some());
     let built = builder
         .with_bucket_name(request.bucket)
+        .with_http_connector(Connector)
         .with_retry(request.retry)
         .build();
     Ok(Bucket {
@@ -147,6 +156,17 @@ fn azure(request: Request<'_>) -> Result<Bucket, String> {
     for (key, value) in settings(environment(), "AZURE_")? {
         builder = builder.with_config(key, value);
     }
+    let keys = [
+        AzureConfigKey::AccessKey,
+        AzureConfigKey::SasKey,
+        AzureConfigKey::ClientSecret,
+    ];
+    let has_keys = keys.iter().any(|key| builder.get_config_value(key).is_some());
+    if !has_keys && is_set("AZURE_STORAGE_CONNECTION_STRING") {
+        let message = "AZURE_STORAGE_CONNECTION_STRING is not supported: set AZURE_STORAGE_ACCOUNT_NAME and \
+            AZURE_STORAGE_ACCOUNT_KEY, or unset it to use the identity of the machine";
+        return Err(message.to_owned());
+    }
     if builder.get_config_value(&AzureConfigKey::AccountName).is_none() {
         return Err(
             "name the storage account in AZURE_STORAGE_ACCOUNT_NAME, or in store.account of a resource".to_owned(),
@@ -157,20 +177,19 @@ fn azure(request: Request<'_>) -> Result<Bucket, String> {
         check_endpoint(endpoint)?;
         builder = builder.with_config(AzureConfigKey::Endpoint, endpoint.trim_end_matches('/'));
     }
-    let keys = [
-        AzureConfigKey::AccessKey,
-        AzureConfigKey::SasKey,
-        AzureConfigKey::ClientSecret,
-    ];
-    let has_keys = keys.iter().any(|key| builder.get_config_value(key).is_some());
     let built = builder
         .with_container_name(request.bucket)
+        .with_http_connector(Connector)
         .with_retry(request.retry)
         .build();
     Ok(Bucket {
         objects: Box::new(built.map_err(|error| error.to_string())?),
         missing_keys: (!has_keys).then_some("AZURE_STORAGE_ACCOUNT_KEY and AZURE_STORAGE_SAS_TOKEN"),
     })
+}
+
+fn is_set(variable: &str) -> bool {
+    std::env::var_os(variable).is_some_and(|value| !value.is_empty())
 }
 
 fn environment() -> impl Iterator<Item = (String, String)> {

@@ -69,7 +69,7 @@ impl Discovery {
         self.get(&configuration.jwks_uri).await
     }
 
-    async fn get(&self, url: &str) -> Result<String, String> {
+    pub async fn get(&self, url: &str) -> Result<String, String> {
         let failed = |error: reqwest::Error| format!("cannot fetch {url:.200}: {}", error_chain(&error.without_url()));
         let mut response = self.0.get(url).send().await.map_err(failed)?;
         if !response.status().is_success() {

@@ -77,7 +77,12 @@ fn is_word_to_leave(typed: &str) -> bool {
 /// Such a statement is kept out of the history.
 fn has_password(typed: &str) -> bool {
     let typed = typed.to_lowercase();
-    typed.contains("password") && (typed.contains("user") || typed.starts_with(":param"))
+    let has_secret_url = |(at, _): (usize, &str)| {
+        let url = typed[at..].split([' ', '\'', '"']).next();
+        url.is_some_and(|url| url.contains(['@', '?']))
+    };
+    typed.match_indices("://").any(has_secret_url)
+        || typed.contains("password") && (typed.contains("user") || typed.starts_with(":param"))
 }
 
 fn editor() -> rustyline::Result<Editor<Assistant, FileHistory>> {

@@ -117,7 +117,9 @@ impl Builtin {
 
     /// Returns whether the procedure runs on the member that holds the projections.
     pub fn is_job(&self) -> bool {
-        self.body.is_none() && (self.name.starts_with(gds::PREFIX) || self.name == "kotoba.projectedProperty")
+        self.body.is_none()
+            && (self.name.starts_with(gds::PREFIX)
+                || ["kotoba.projectedProperty", "kotoba.projections"].contains(&self.name))
     }
 
     pub fn functions() -> impl Iterator<Item = &'static Builtin> {

@@ -196,14 +196,14 @@ CALL db.create.setNodeVectorProperty(node, key, vector) RETURN node
 // Describes the databases that the user may access, and `system`, like `SHOW DATABASES`. The columns from `databaseID`
 // to `replicationLag` are null.
 CALL kotoba.settings(['server.bolt.advertised_address']) YIELD value AS address
-CALL kotoba.databases() YIELD name, status, home
-WITH name, status, home, address, name = 'neo4j' AS isDefault
+CALL kotoba.databases() YIELD name, status, home, access, options
+WITH name, status, home, access, options, address, name = 'neo4j' AS isDefault
 RETURN name, CASE name WHEN 'system' THEN 'system' ELSE 'standard' END AS type, [alias IN ['kotoba'] WHERE isDefault] AS aliases,
-  'read-write' AS access, status AS currentStatus, isDefault AS default, home, address, 'primary' AS role,
+  access, status AS currentStatus, isDefault AS default, home, address, 'primary' AS role,
   true AS writer, 'online' AS requestedStatus, '' AS statusMessage, [] AS constituents, null AS databaseID, null AS serverID,
   null AS currentPrimariesCount, null AS currentSecondariesCount, null AS requestedPrimariesCount,
   null AS requestedSecondariesCount, null AS creationTime, null AS lastStartTime, null AS lastStopTime, null AS store,
-  null AS lastCommittedTxn, null AS replicationLag, {} AS options,
+  null AS lastCommittedTxn, null AS replicationLag, options,
   COLLECT { CALL kotoba.settings(['db.query.default_language']) YIELD value RETURN replace(value, '_', ' ') }[0] AS defaultLanguage
 
 // DBMS dbms.showCurrentUser() :: (username :: STRING, roles :: LIST<STRING>, flags :: LIST<STRING>, user :: STRING)
@@ -262,10 +262,11 @@ CASE WHEN labels <= 20 THEN 1000 WHEN labels <= 1000 THEN 20000 / labels ELSE 20
 // Returns the name and the roles of the current user, like `SHOW CURRENT USER`.
 
 // DBMS kotoba.users() :: (user :: STRING, roles :: LIST<STRING>, passwordChangeRequired :: BOOLEAN,
-//   suspended :: BOOLEAN, home :: STRING)
-// Lists the users, like `SHOW USERS`. It needs the role `admin`.
+//   suspended :: BOOLEAN, home :: STRING, reads :: LIST<STRING>, writes :: LIST<STRING>)
+// Lists the users, like `SHOW USERS`. `reads` and `writes` name the databases that a user may read and write, and `*` stands
+// for all. It needs the role `admin`.
 
-// DBMS kotoba.databases() :: (name :: STRING, status :: STRING, home :: BOOLEAN)
+// DBMS kotoba.databases() :: (name :: STRING, status :: STRING, home :: BOOLEAN, access :: STRING, options :: MAP)
 // Lists the [databases](../databases.md) that the user may access, and `system`.
 
 // DBMS kotoba.roles(withUsers = false :: BOOLEAN, populated = false :: BOOLEAN) :: (role :: STRING, member :: STRING,

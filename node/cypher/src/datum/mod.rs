@@ -404,7 +404,18 @@ impl From<Value> for Datum {
                 } else {
                     0
                 };
-                Datum::Other(Shared::new(other, Weight::flat(bytes)))
+                // The text of a vector with narrow coordinates is several times as large as its bytes.
+                let size = match &other {
+                    Value::Vector(vector) => bytes.max(4 * vector.dimensions()),
+                    _ => bytes,
+                };
+                Datum::Other(Shared::new(
+                    other,
+                    Weight {
+                        size,
+                        ..Weight::flat(bytes)
+                    },
+                ))
             }
         }
     }

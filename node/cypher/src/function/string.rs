@@ -85,10 +85,12 @@ pub fn is_whitespace(c: char) -> bool {
 
 /// The characters of the second argument, else blanks.
 fn trimmed(arguments: &Arguments) -> impl Fn(char) -> bool + use<> {
-    let named = arguments
-        .get(1)
-        .as_str()
-        .map(|text| std::collections::BTreeSet::from_iter(text.chars()));
+    let named = arguments.get(1).as_str().map(|text| {
+        // `from_iter` would first collect all characters, including the repeated ones.
+        let mut named = std::collections::BTreeSet::new();
+        named.extend(text.chars());
+        named
+    });
     move |c| named.as_ref().map_or(is_whitespace(c), |named| named.contains(&c))
 }
 

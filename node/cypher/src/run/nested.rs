@@ -4,7 +4,7 @@ use super::Row;
 use super::context::Context;
 use super::pipeline::Pipeline;
 use super::procedure::Invocation;
-use crate::datum::Map;
+use crate::datum::{Map, MapShape};
 use crate::error::Result;
 use crate::plan::Nesting;
 use crate::plan::Plan;
@@ -98,10 +98,9 @@ impl NestedRows<'_> {
     /// Returns some rows by the names of their columns, or none at the end. A statement without `RETURN` has no rows.
     pub async fn next(&mut self) -> Result<Option<Vec<Map>>> {
         while let Some(batch) = self.pipeline.next().await? {
-            let columns = || self.plan.names.iter().zip(&self.plan.outputs);
-            let row = |position| {
-                Map::from_iter(columns().map(|(name, column)| (name.clone(), batch.value(*column, position))))
-            };
+            // The rows share the names, which can be long.
+            let shape = MapShape::of(self.plan.names.iter().take(self.plan.outputs.len()));
+            let row = |position| shape.map(|entry| batch.value(self.plan.outputs[entry], position));
             if !self.plan.outputs.is_empty() {
                 return Ok(Some((0..batch.len()).map(row).collect()));
             }

@@ -64,6 +64,8 @@ pub enum Request {
     Elapsed,
     /// Replace what `SHOW TRANSACTIONS` shows as the metadata of this transaction.
     SetMetadata(Properties),
+    /// Tell the audit log that an export begins. The text names the procedure and what it exports.
+    NoteExport(String),
     /// Drop the cached plans of this member.
     ClearPlans,
     /// The reply has the rows of `kotoba.statementStatistics`. With `resets`, the members then forget them.

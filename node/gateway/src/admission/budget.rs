@@ -1,7 +1,7 @@
 //! An amount of memory or work that the clients of one member share.
 //!
-//! Beyond its first request a client gets no more than it leaves free: one client can hold half of the budget, the next a
-//! quarter. Of queued requests, that of the client which holds least goes first.
+//! `shares.rs` has the rules for how much one client gets. Of the queued requests, the first to run is one of the database that
+//! holds least, and there one of the user and of the connection that hold least.
 
 #[cfg(test)]
 mod tests;
@@ -13,22 +13,13 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout};
 
+use super::client::{Client, Holder};
+use super::shares::Shares;
+
 /// So many clients can fill their queues before the queue of all is full.
 const FULL_QUEUES: usize = 16;
-
-/// The connection that a request came by.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct ClientId(pub u64);
-
-impl ClientId {
-    /// This bit is set for the connections of Bolt, which are numbered apart from the others.
-    pub const BOLT: u64 = 1 << 63;
-
-    pub fn connection_name(self) -> String {
-        let kind = if self.0 & Self::BOLT == 0 { "connection" } else { "bolt" };
-        format!("{kind}-{}", self.0 & !Self::BOLT)
-    }
-}
+/// Administrators may exceed a budget by this part of it.
+const RESERVE: usize = 16;
 
 /// What a budget is for, and its bounds.
 #[derive(Clone, Copy, Debug)]
@@ -41,12 +32,28 @@ pub struct Terms {
     /// Queued requests of one client.
     pub max_queued: usize,
     pub max_wait: Duration,
+    /// The option `maxMemoryMib` of a database limits its part of this budget.
+    pub has_database_limits: bool,
 }
 
 /// A request was not admitted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("this member is busy with {0}")]
-pub struct Busy(&'static str);
+pub enum Busy {
+    #[error("this member is busy with {0}")]
+    Member(&'static str),
+    #[error("this user or database has used up its share of this member's room for {0}")]
+    Share(&'static str),
+    #[error(
+        "the statements of this database hold as much memory on this member as its option maxMemoryMib allows ({0}): run fewer \
+         at once, or read their results"
+    )]
+    DatabaseMemory(usize),
+    #[error(
+        "this database has as many transactions on this member as its option maxTransactions allows ({0}): run fewer at once, \
+         and end each that you begin"
+    )]
+    DatabaseTransactions(u64),
+}
 
 #[derive(Debug)]
 pub struct Budget {
@@ -66,16 +73,19 @@ pub struct Usage {
 
 #[derive(Debug, Default)]
 struct State {
-    usage: Usage,
-    held: BTreeMap<ClientId, usize>,
-    /// None is empty.
-    queues: BTreeMap<ClientId, VecDeque<Waiter>>,
+    shares: Shares,
+    /// The queues of the connections. None is empty.
+    queues: BTreeMap<u64, VecDeque<Waiter>>,
+    queued: usize,
     tickets: u64,
+    refused: u64,
+    last_refusal: Option<Instant>,
 }
 
 #[derive(Debug)]
 struct Waiter {
     ticket: u64,
+    client: Client,
     amount: usize,
     admitted: oneshot::Sender<()>,
 }
@@ -85,7 +95,7 @@ struct Waiter {
 #[must_use]
 pub struct Grant {
     budget: Arc<Budget>,
-    client: ClientId,
+    client: Client,
     amount: usize,
     /// While it may still be queued.
     ticket: Option<u64>,
@@ -100,50 +110,62 @@ impl Budget {
     }
 
     /// Queues for an amount. A request that needs more than the whole budget runs alone.
-    pub async fn take(self: &Arc<Self>, client: ClientId, amount: usize) -> Result<Grant, Busy> {
+    pub async fn take(self: &Arc<Self>, client: Client, amount: usize) -> Result<Grant, Busy> {
         let amount = amount.min(self.terms.capacity);
         let (ticket, admitted) = {
             let mut state = self.state();
-            if state.queues.is_empty() && state.hold_if_fits(client, amount, self.terms.capacity) {
+            if state.queues.is_empty() && state.hold_if_fits(client, amount, &self.terms) {
                 return Ok(self.grant(client, amount));
             }
             match state.enqueue(client, amount, &self.terms) {
                 Some(queued) => queued,
-                None => return Err(state.refuse(&self.terms)),
+                None => return Err(state.refuse(client, amount, &self.terms)),
             }
         };
         let mut grant = self.grant(client, amount);
         grant.ticket = Some(ticket);
         if timeout(self.terms.max_wait, admitted).await.is_err() {
-            return Err(self.refuse());
+            return Err(self.refuse(client, amount));
         }
         grant.ticket = None;
         Ok(grant)
     }
 
     /// As [`Budget::take`], for a caller that cannot wait.
-    pub fn try_take(self: &Arc<Self>, client: ClientId, amount: usize) -> Option<Grant> {
+    pub fn try_take(self: &Arc<Self>, client: Client, amount: usize) -> Option<Grant> {
         let amount = amount.min(self.terms.capacity);
-        let fits = self.state().hold_if_fits(client, amount, self.terms.capacity);
+        let fits = self.state().hold_if_fits(client, amount, &self.terms);
         fits.then(|| self.grant(client, amount))
     }
 
+    /// As [`Budget::try_take`], for a caller that fails if there is no room.
+    pub fn take_now(self: &Arc<Self>, client: Client, amount: usize) -> Result<Grant, Busy> {
+        let grant = self.try_take(client, amount);
+        grant.ok_or_else(|| self.refuse(client, amount))
+    }
+
     /// Counts memory that is in use already, whether it fits or not.
-    pub fn charge(self: &Arc<Self>, client: ClientId, amount: usize) -> Grant {
-        self.state().hold(client, amount);
+    pub fn charge(self: &Arc<Self>, client: Client, amount: usize) -> Grant {
+        self.state().shares.hold(client, amount);
         self.grant(client, amount)
     }
 
-    /// Counts a refusal.
-    pub fn refuse(&self) -> Busy {
-        self.state().refuse(&self.terms)
+    /// Counts that a client did not get an amount, and returns the cause.
+    pub fn refuse(&self, client: Client, amount: usize) -> Busy {
+        self.state().refuse(client, amount, &self.terms)
     }
 
     pub fn usage(&self) -> Usage {
-        self.state().usage
+        let state = self.state();
+        Usage {
+            used: state.shares.used,
+            queued: state.queued,
+            refused: state.refused,
+            last_refusal: state.last_refusal,
+        }
     }
 
-    fn grant(self: &Arc<Self>, client: ClientId, amount: usize) -> Grant {
+    fn grant(self: &Arc<Self>, client: Client, amount: usize) -> Grant {
         Grant {
             budget: self.clone(),
             client,
@@ -157,84 +179,116 @@ impl Budget {
     }
 }
 
-impl State {
-    fn held_by(&self, client: ClientId) -> usize {
-        self.held.get(&client).copied().unwrap_or(0)
+impl Terms {
+    fn capacity_for(&self, client: Client) -> usize {
+        let reserve = if client.is_admin { self.capacity / RESERVE } else { 0 };
+        self.capacity.saturating_add(reserve)
     }
 
-    fn hold_if_fits(&mut self, client: ClientId, amount: usize, capacity: usize) -> bool {
-        let held = self.held_by(client);
-        let left = capacity.checked_sub(self.usage.used + amount);
-        let fits = left.is_some_and(|left| held == 0 || held + amount <= left);
+    fn limit_for(&self, client: Client) -> Option<usize> {
+        client.memory_limit.filter(|_| self.has_database_limits)
+    }
+}
+
+impl State {
+    /// Returns the database or the user of a client that must release something before it gets the amount.
+    ///
+    /// Some requests reserve far more than they use, and more than a database's limit. They run if half of the limit is free.
+    fn full_tenant(&self, client: Client, amount: usize, terms: &Terms) -> Option<Holder> {
+        let is_exceeded = |limit: usize| self.shares.held_by_database(client) + amount.min(limit / 2) > limit;
+        if terms.limit_for(client).is_some_and(is_exceeded) {
+            return client.database.map(Holder::Database);
+        }
+        self.shares.full_tenant(client, amount, terms.capacity)
+    }
+
+    fn hold_if_fits(&mut self, client: Client, amount: usize, terms: &Terms) -> bool {
+        let fits = self.full_tenant(client, amount, terms).is_none()
+            && self.shares.fits_connection(client, amount, terms.capacity_for(client));
         if fits {
-            self.hold(client, amount);
+            self.shares.hold(client, amount);
         }
         fits
     }
 
-    fn hold(&mut self, client: ClientId, amount: usize) {
-        self.usage.used += amount;
-        *self.held.entry(client).or_default() += amount;
-    }
-
-    fn release(&mut self, client: ClientId, amount: usize) {
-        self.usage.used -= amount;
-        match self.held_by(client) - amount {
-            0 => self.held.remove(&client),
-            held => self.held.insert(client, held),
-        };
-    }
-
-    fn enqueue(&mut self, client: ClientId, amount: usize, terms: &Terms) -> Option<(u64, oneshot::Receiver<()>)> {
+    fn enqueue(&mut self, client: Client, amount: usize, terms: &Terms) -> Option<(u64, oneshot::Receiver<()>)> {
         // A client's first request finds a place whatever others have queued; connections are bounded, too.
-        let is_full = |queue: &VecDeque<Waiter>| {
-            queue.len() >= terms.max_queued || self.usage.queued >= FULL_QUEUES * terms.max_queued
-        };
-        if self.queues.get(&client).is_some_and(is_full) {
+        let is_full =
+            |queue: &VecDeque<Waiter>| queue.len() >= terms.max_queued || self.queued >= FULL_QUEUES * terms.max_queued;
+        if self.queues.get(&client.connection).is_some_and(is_full) {
             return None;
         }
         self.tickets += 1;
         let (ticket, (admitted, receiver)) = (self.tickets, oneshot::channel());
-        self.queues.entry(client).or_default().push_back(Waiter {
+        self.queues.entry(client.connection).or_default().push_back(Waiter {
             ticket,
+            client,
             amount,
             admitted,
         });
-        self.usage.queued += 1;
-        self.admit(terms.capacity);
+        self.queued += 1;
+        self.admit(terms);
         Some((ticket, receiver))
     }
 
-    fn dequeue(&mut self, client: ClientId, ticket: u64) -> Option<Waiter> {
-        let queue = self.queues.get_mut(&client)?;
+    fn dequeue(&mut self, client: Client, ticket: u64) -> Option<Waiter> {
+        let queue = self.queues.get_mut(&client.connection)?;
         let waiter = queue.remove(queue.binary_search_by_key(&ticket, |waiter| waiter.ticket).ok()?);
         if queue.is_empty() {
-            self.queues.remove(&client);
+            self.queues.remove(&client.connection);
         }
-        self.usage.queued -= 1;
+        self.queued -= 1;
         waiter
     }
 
-    /// Stops at the first request that does not fit, or small ones would overtake a large one for ever.
-    fn admit(&mut self, capacity: usize) {
-        while let Some((client, &Waiter { ticket, amount, .. })) = self.next()
-            && self.hold_if_fits(client, amount, capacity)
-            && let Some(waiter) = self.dequeue(client, ticket)
+    /// Stops at the first request that does not fit, or small ones would overtake a large one for ever. A request that waits
+    /// for its own tenant stops only the requests of that tenant.
+    fn admit(&mut self, terms: &Terms) {
+        let mut full_tenants = Vec::new();
+        while let Some(&Waiter {
+            ticket, client, amount, ..
+        }) = self.next(&full_tenants)
         {
-            // A caller that has just given up releases the amount with its grant.
-            let _ = waiter.admitted.send(());
+            if let Some(tenant) = self.full_tenant(client, amount, terms) {
+                full_tenants.push(tenant);
+            } else if self.hold_if_fits(client, amount, terms)
+                && let Some(waiter) = self.dequeue(client, ticket)
+            {
+                // A caller that has just given up releases the amount with its grant.
+                let _ = waiter.admitted.send(());
+            } else {
+                return;
+            }
         }
     }
 
-    fn next(&self) -> Option<(ClientId, &Waiter)> {
-        let heads = self.queues.iter().map(|(client, queue)| (*client, &queue[0]));
-        heads.min_by_key(|(client, waiter)| (self.held_by(*client), waiter.ticket))
+    fn next(&self, full_tenants: &[Holder]) -> Option<&Waiter> {
+        let heads = self.queues.values().map(|queue| &queue[0]);
+        let eligible = heads.filter(|waiter| !waiter.client.tenants().any(|tenant| full_tenants.contains(&tenant)));
+        eligible.min_by_key(|waiter| {
+            (
+                self.shares.held_by_database(waiter.client),
+                self.shares.held_by_user(waiter.client),
+                self.shares.held_by_connection(waiter.client),
+                waiter.ticket,
+            )
+        })
     }
 
-    fn refuse(&mut self, terms: &Terms) -> Busy {
-        self.usage.refused += 1;
-        self.usage.last_refusal = Some(Instant::now());
-        Busy(terms.refusal)
+    fn refuse(&mut self, client: Client, amount: usize, terms: &Terms) -> Busy {
+        self.refused += 1;
+        let held = self.shares.held_by_database(client);
+        if let Some(limit) = terms
+            .limit_for(client)
+            .filter(|limit| held > 0 && held + amount > *limit)
+        {
+            return Busy::DatabaseMemory(limit >> 20);
+        }
+        self.last_refusal = Some(Instant::now());
+        match self.shares.full_tenant(client, amount, terms.capacity) {
+            Some(_) => Busy::Share(terms.refusal),
+            None => Busy::Member(terms.refusal),
+        }
     }
 }
 
@@ -243,25 +297,60 @@ impl Grant {
         self.amount
     }
 
-    /// Changes the amount without waiting. Growth fails if all grants together would exceed `ceiling`.
+    pub fn client(&self) -> Client {
+        self.client
+    }
+
+    /// Changes the amount without waiting. Growth fails if all grants together would exceed `ceiling`, or if a tenant would
+    /// exceed its share of that or its limit.
     pub fn try_resize(&mut self, amount: usize, ceiling: usize) -> bool {
-        if amount == self.amount {
-            return true;
-        }
-        let mut state = self.budget.state();
-        if amount > self.amount && state.usage.used - self.amount + amount > ceiling {
-            return false;
-        }
-        state.hold(self.client, amount);
-        state.release(self.client, self.amount);
-        self.amount = amount;
-        state.admit(self.budget.terms.capacity);
-        true
+        self.resize_within(amount, Some(ceiling))
     }
 
     /// Changes the amount to that of memory which is in use already, whether it fits or not.
     pub fn resize(&mut self, amount: usize) {
-        self.try_resize(amount, usize::MAX);
+        self.resize_within(amount, None);
+    }
+
+    /// Changes the amount in a budget whose parts are held for long, so that not even one grant may take all of it. Nothing
+    /// queues for such a budget. The error is the largest amount that the grant could have.
+    pub fn resize_within_share(&mut self, amount: usize) -> Result<(), usize> {
+        let shares = &mut self.budget.state().shares;
+        let largest = self.amount + shares.room(self.client, self.budget.terms.capacity_for(self.client));
+        if amount > largest {
+            return Err(largest);
+        }
+        shares.hold(self.client, amount);
+        shares.release(self.client, self.amount);
+        self.amount = amount;
+        Ok(())
+    }
+
+    fn resize_within(&mut self, amount: usize, ceiling: Option<usize>) -> bool {
+        if amount == self.amount {
+            return true;
+        }
+        let terms = &self.budget.terms;
+        let mut state = self.budget.state();
+        match amount.checked_sub(self.amount) {
+            None => state.shares.release(self.client, self.amount - amount),
+            Some(growth) => {
+                let shares = &state.shares;
+                let is_exceeded = |limit| shares.held_by_database(self.client) + growth > limit;
+                let lacks_room = |ceiling| {
+                    shares.used + growth > ceiling
+                        || shares.full_tenant(self.client, growth, ceiling).is_some()
+                        || terms.limit_for(self.client).is_some_and(is_exceeded)
+                };
+                if ceiling.is_some_and(lacks_room) {
+                    return false;
+                }
+                state.shares.hold(self.client, growth);
+            }
+        }
+        self.amount = amount;
+        state.admit(terms);
+        true
     }
 }
 
@@ -273,8 +362,8 @@ impl Drop for Grant {
             .and_then(|ticket| state.dequeue(self.client, ticket))
             .is_none()
         {
-            state.release(self.client, self.amount);
+            state.shares.release(self.client, self.amount);
         }
-        state.admit(self.budget.terms.capacity);
+        state.admit(&self.budget.terms);
     }
 }

@@ -4,12 +4,15 @@
 //! left to Raft, probes and short requests.
 
 mod budget;
+mod client;
+mod shares;
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use budget::Terms;
-pub use budget::{Budget, Busy, ClientId, Grant, Usage};
+pub use budget::{Budget, Busy, Grant, Usage};
+pub use client::Client;
 use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, oneshot};
 
@@ -21,7 +24,10 @@ pub const COPIES: usize = 8;
 const MAX_THREADS: usize = 64;
 /// Most of them wait for another member at any moment.
 const SHORT_QUERIES_PER_PROCESSOR: usize = 32;
-const MAX_OPEN_TRANSACTIONS: usize = 1_000;
+/// One tenant gets three quarters of these, which is more than a thousand.
+const MAX_OPEN_TRANSACTIONS: usize = 1_400;
+/// Each open file has a buffer of some MiB, and may occupy a blocking thread.
+const MAX_OPEN_FILES: usize = 44;
 const MAX_QUEUED: usize = 256;
 /// All that one connection can ask at once.
 const MAX_QUEUED_SHORT: usize = 2_048;
@@ -54,6 +60,8 @@ pub struct Admission {
     pub(crate) parallel_steps: usize,
     /// The number of explicit transactions that are open.
     pub transactions: Arc<Budget>,
+    /// The number of files and URLs that statements are reading.
+    pub(crate) files: Arc<Budget>,
     /// The most memory that one request may take. It is above the capacity of `requests`, where such a request runs alone.
     max_request_bytes: usize,
 }
@@ -70,6 +78,7 @@ impl Admission {
                 capacity,
                 max_queued,
                 max_wait,
+                has_database_limits: name == "long_queries",
             })
         };
         Admission {
@@ -105,7 +114,13 @@ impl Admission {
             ),
             steps: Semaphore::new(processors.div_ceil(2)),
             parallel_steps: processors.div_ceil(2),
-            transactions: budget("transactions", MAX_OPEN_TRANSACTIONS, 0, "open transactions"),
+            transactions: budget(
+                "transactions",
+                MAX_OPEN_TRANSACTIONS,
+                0,
+                "open transactions: commit or roll back some, or connect to another member",
+            ),
+            files: budget("files", MAX_OPEN_FILES, 0, "open files: try again later"),
             max_request_bytes: memory_bytes / 8 * 3,
         }
     }
@@ -133,14 +148,27 @@ impl Admission {
 }
 
 impl Budget {
+    /// Returns a budget of places, for which nothing queues.
+    pub fn of_places(name: &'static str, capacity: usize) -> Arc<Self> {
+        Budget::new(Terms {
+            name,
+            refusal: name,
+            capacity,
+            max_queued: 0,
+            max_wait: Duration::ZERO,
+            has_database_limits: false,
+        })
+    }
+
     /// As [`Budget::take`], for work that is to run [`on_own_thread`].
-    pub async fn take_with_thread(self: &Arc<Self>, client: ClientId, amount: usize) -> Result<Grant, Busy> {
+    pub async fn take_with_thread(self: &Arc<Self>, client: Client, amount: usize) -> Result<Grant, Busy> {
+        self.take(client, self.amount_with_thread(amount)).await
+    }
+
+    /// Returns what work on a thread takes if it needs an amount.
+    pub fn amount_with_thread(&self, amount: usize) -> usize {
         // The largest work leaves a quarter to others, or a single paused statement would keep it waiting.
-        self.take(
-            client,
-            amount.clamp(self.share_of_a_thread(), self.terms.capacity / 4 * 3),
-        )
-        .await
+        amount.clamp(self.share_of_a_thread(), self.terms.capacity / 4 * 3)
     }
 
     /// Returns the least amount that work on a thread takes.

@@ -28,7 +28,7 @@ use tokio::time::{Instant, sleep};
 use super::rules::{Schemas, outdated};
 use super::{broken, refused};
 use crate::Gateway;
-use crate::admission::{COPIES, ClientId, on_own_thread};
+use crate::admission::{COPIES, Client, on_own_thread};
 use crate::failure::{Failure, code};
 use crate::operations::FIRST_PAUSE;
 
@@ -97,7 +97,7 @@ impl Gateway {
     /// A batch that has begun runs to its end, even if the caller leaves. Otherwise a large transaction might never be applied.
     pub fn apply_batch(
         self: Arc<Self>,
-        client: ClientId,
+        client: Client,
         encoded: Vec<u8>,
     ) -> BoxFuture<'static, Result<Applied, Failure>> {
         Box::pin(async move {
@@ -123,20 +123,40 @@ impl Gateway {
     }
 
     async fn apply_to_hidden_database(&self, batch: &Batch) -> Result<Applied, Failure> {
-        let writes_of_batch = |position| async move {
-            let schemas = Schemas::from([(DatabaseId::DEFAULT, self.schemas.get()?.for_writers)]);
-            self.check_writable()?;
-            let catalogue = self.schemas.catalogue();
-            if catalogue
-                .databases
-                .get(self.database().0)
-                .is_none_or(|row| row.restore.is_none())
-            {
-                return Err(refused(format!("the database {} is not being restored", self.name)));
+        self.write_position(|position| self.writes_in_hidden_database(batch, position))
+            .await
+    }
+
+    /// Fails unless the batch begins exactly at the position. Two members may divide the same records into different pages.
+    pub(crate) async fn apply_page_of_copy(&self, batch: &Batch) -> Result<(), Failure> {
+        let writes_of_page = |position: (Timestamp, Applied)| async move {
+            if position.1.through != batch.from {
+                return Err(Failure::new(
+                    code::OUTDATED,
+                    "the copy has another position than expected",
+                ));
             }
-            self.writes_of(batch, &schemas, None, position).await
+            self.writes_in_hidden_database(batch, position).await
         };
-        self.write_position(writes_of_batch).await
+        self.write_position(writes_of_page).await.map(drop)
+    }
+
+    async fn writes_in_hidden_database(
+        &self,
+        batch: &Batch,
+        position: (Timestamp, Applied),
+    ) -> Result<(Writes, Applied), Failure> {
+        let schemas = Schemas::from([(DatabaseId::DEFAULT, self.schemas.get()?.for_writers)]);
+        self.check_writable()?;
+        let catalogue = self.schemas.catalogue();
+        if catalogue
+            .databases
+            .get(self.database().0)
+            .is_none_or(|row| row.restore.is_none())
+        {
+            return Err(refused(format!("the database {} is not being restored", self.name)));
+        }
+        self.writes_of(batch, &schemas, None, position).await
     }
 
     async fn apply_decoded(&self, batch: &Batch) -> Result<Applied, Failure> {
@@ -311,7 +331,11 @@ impl Gateway {
         Ok((writes, after))
     }
 
-    async fn read_records(&self, snapshot: Timestamp, keys: &[&[u8]]) -> Result<Vec<Option<Bytes>>, ReadError> {
+    pub(crate) async fn read_records(
+        &self,
+        snapshot: Timestamp,
+        keys: &[&[u8]],
+    ) -> Result<Vec<Option<Bytes>>, ReadError> {
         let gets = keys.iter().map(|key| Read::Get { key: key.to_vec() }).collect();
         let answers = self
             .coordinator

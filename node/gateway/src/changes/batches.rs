@@ -12,7 +12,7 @@ use kotoba_transaction::ReadError;
 use super::cursor::Cursor;
 use super::{broken, refused};
 use crate::Gateway;
-use crate::admission::ClientId;
+use crate::admission::Client;
 use crate::failure::Failure;
 
 const PAGE_BYTES: usize = 1 << 20;
@@ -40,7 +40,7 @@ pub struct BatchPage {
 }
 
 impl Gateway {
-    pub fn read_batch(&self, client: ClientId, request: BatchRequest) -> BoxFuture<'_, Result<BatchPage, Failure>> {
+    pub fn read_batch(&self, client: Client, request: BatchRequest) -> BoxFuture<'_, Result<BatchPage, Failure>> {
         Box::pin(async move {
             let cluster_id = self.cluster_id();
             if request.cluster_id != cluster_id {

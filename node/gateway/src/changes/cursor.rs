@@ -9,7 +9,7 @@ use kotoba_transaction::{CallError, ReadError, Reply, Request};
 
 use super::{Stream, broken};
 use crate::Gateway;
-use crate::admission::{ClientId, Grant};
+use crate::admission::{Client, Grant};
 use crate::failure::{Failure, code};
 
 /// A partition's pages begin small, because a consumer may want only a few changes. They double with each one.
@@ -54,7 +54,7 @@ fn sources_from(gateway: &Gateway, next: Option<ChangePlace>) -> Vec<Source> {
 impl Cursor {
     pub async fn open(
         gateway: &Gateway,
-        client: ClientId,
+        client: Client,
         stream: Stream,
         from: ChangePlace,
         snapshot: Timestamp,

@@ -17,7 +17,7 @@ use kotoba_transaction::{ReadError, ReadFrom};
 use super::cursor::Cursor;
 use super::{Stream, broken};
 use crate::Gateway;
-use crate::admission::ClientId;
+use crate::admission::Client;
 use crate::failure::{Failure, code};
 
 const PAGE_CHANGES: usize = 256;
@@ -67,7 +67,7 @@ impl EventCursor {
     /// An empty `from` is the position at the snapshot.
     pub async fn open(
         gateway: &Gateway,
-        client: ClientId,
+        client: Client,
         from: &str,
         selectors: Selectors,
         snapshot: Timestamp,

@@ -97,7 +97,7 @@ impl Gateway {
         }
     }
 
-    async fn propose(&self, command: Command) -> Result<(), Failure> {
+    pub(crate) async fn propose(&self, command: Command) -> Result<(), Failure> {
         match self.schemas.meta().propose(&command, self.request_timeout).await {
             Ok(Answer::Refused(reason)) => Err(refused(reason)),
             Ok(_) => Ok(()),

@@ -93,7 +93,7 @@ impl Gateway {
     }
 
     /// Returns the oldest snapshot that all partitions still have.
-    pub(super) async fn highest_floor(&self) -> Result<Timestamp, Failure> {
+    pub(crate) async fn highest_floor(&self) -> Result<Timestamp, Failure> {
         let mut highest = Timestamp(0);
         let replies = call_everywhere(self.coordinator.partitions(), Request::ReadFloor).await;
         for reply in replies.map_err(ReadError::from)? {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use kotoba_graph::change::Batch;
 use kotoba_graph::key::DatabaseId;
 use kotoba_graph::schema::Schema;
-use kotoba_state::meta::{ClusterSchema, DatabaseCommand, LEVEL_OF_SUBSTRINGS};
+use kotoba_state::meta::{ClusterSchema, DatabaseCommand, LEVEL_OF_SUBSTRINGS, LEVEL_OF_TENANTS};
 
 use super::apply::Applied;
 use super::refused;
@@ -63,10 +63,13 @@ impl Gateway {
             let (revision, mut source) = (catalogue.databases.counters.revision, source.clone());
             source.default_rules.clear();
             source.databases.values_mut().for_each(|listed| listed.rules.clear());
+            let command = if catalogue.level >= LEVEL_OF_TENANTS {
+                DatabaseCommand::AdoptKeepingDenials { revision, source }
+            } else {
+                DatabaseCommand::Adopt { revision, source }
+            };
             // After a refusal, the next pass sees what has changed.
-            let _ = self
-                .change_databases(DatabaseCommand::Adopt { revision, source })
-                .await?;
+            let _ = self.change_databases(command).await?;
         }
         Err(outdated())
     }
@@ -107,6 +110,7 @@ impl Gateway {
             wanted.drop_all_but(&source);
             if may_create {
                 wanted.create_missing(&source)?;
+                wanted.set_options(source.options);
             }
             if wanted.version == newest.version {
                 if newest.fenced == newest.version {

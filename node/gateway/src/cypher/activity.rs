@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::mem;
 use std::net::IpAddr;
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use kotoba_graph::cell::properties_memory;
@@ -16,7 +16,8 @@ use tokio_util::sync::CancellationToken;
 use super::usage::Usage;
 use super::{Failure, Rights, code};
 use crate::Gateway;
-use crate::admission::ClientId;
+use crate::admission::{Client, Grant};
+use crate::databases::TransactionPlace;
 
 /// A longer statement is cut, and larger metadata is left out.
 const MAX_SHOWN_BYTES: usize = 4 << 10;
@@ -27,16 +28,29 @@ pub struct Activities(Mutex<BTreeMap<TxnId, Arc<Activity>>>);
 pub struct Activity {
     pub id: TxnId,
     pub database: Arc<str>,
-    pub client: ClientId,
+    pub client: Client,
     pub address: IpAddr,
     /// This is empty if the client has not logged in.
     pub user: String,
     pub began: Instant,
+    /// The option `transactionTimeoutMs` ends the transaction at this time, even if its client is silent.
+    pub deadline: Option<Instant>,
     pub terminated: CancellationToken,
+    /// What the client is told after a termination.
+    cause: OnceLock<Failure>,
+    places: Mutex<Places>,
     slow: Option<Duration>,
     state: Mutex<State>,
     /// The time of the last statement is added to this.
     usage: Mutex<Option<Arc<Usage>>>,
+}
+
+/// What a transaction takes of the limits on their number. A termination frees these at once.
+#[derive(Default)]
+pub struct Places {
+    /// Only an explicit transaction has this one.
+    pub of_member: Option<Grant>,
+    pub of_database: Option<TransactionPlace>,
 }
 
 #[derive(Clone)]
@@ -65,8 +79,15 @@ pub struct Listed {
 }
 
 impl Listed {
-    pub fn new(gateway: Arc<Gateway>, client: ClientId, rights: &dyn Rights, metadata: Properties) -> Self {
+    pub fn new(
+        gateway: Arc<Gateway>,
+        client: Client,
+        rights: &dyn Rights,
+        metadata: Properties,
+        timeout: Option<Duration>,
+    ) -> Self {
         let activity = Arc::new(Activity {
+            deadline: timeout.map(|timeout| Instant::now() + timeout),
             address: rights.address(),
             user: rights.user().map(|user| user.name).unwrap_or_default(),
             ..Activity::anonymous(&gateway, client)
@@ -80,6 +101,7 @@ impl Listed {
 impl Drop for Listed {
     fn drop(&mut self) {
         self.gateway.activities.all().remove(&self.activity.id);
+        *self.activity.places() = Places::default();
         self.activity.replace_statement("", None);
     }
 }
@@ -91,7 +113,7 @@ impl Activities {
 }
 
 impl Activity {
-    pub fn anonymous(gateway: &Gateway, client: ClientId) -> Self {
+    pub fn anonymous(gateway: &Gateway, client: Client) -> Self {
         let began = Instant::now();
         Activity {
             id: gateway.coordinator.next_id(),
@@ -100,7 +122,10 @@ impl Activity {
             address: IpAddr::from([0; 4]),
             user: String::new(),
             began,
+            deadline: None,
             terminated: CancellationToken::new(),
+            cause: OnceLock::new(),
+            places: Mutex::default(),
             slow: gateway.query_limits.slow,
             usage: Mutex::default(),
             state: Mutex::new(State {
@@ -179,10 +204,12 @@ impl Activity {
     }
 
     /// Returns false if the commit has begun.
-    pub fn terminate(&self) -> bool {
+    pub fn terminate(&self, cause: Failure) -> bool {
         let state = self.state();
         if !state.is_closing {
+            self.cause.get_or_init(|| cause);
             self.terminated.cancel();
+            *self.places() = Places::default();
         }
         !state.is_closing
     }
@@ -194,7 +221,7 @@ impl Activity {
 
     pub fn check(&self) -> Result<(), Failure> {
         if self.terminated.is_cancelled() {
-            Err(terminated())
+            Err(self.failure())
         } else {
             Ok(())
         }
@@ -204,7 +231,18 @@ impl Activity {
         &self,
         work: Pin<&mut impl Future<Output = Result<T, Failure>>>,
     ) -> Result<T, Failure> {
-        self.terminated.run_until_cancelled(work).await.ok_or_else(terminated)?
+        self.terminated
+            .run_until_cancelled(work)
+            .await
+            .ok_or_else(|| self.failure())?
+    }
+
+    fn failure(&self) -> Failure {
+        self.cause.get().cloned().unwrap_or_else(terminated)
+    }
+
+    pub fn places(&self) -> MutexGuard<'_, Places> {
+        self.places.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub fn state(&self) -> MutexGuard<'_, State> {
@@ -223,6 +261,6 @@ impl State {
     }
 }
 
-fn terminated() -> Failure {
+pub fn terminated() -> Failure {
     Failure::new(code::TERMINATED, "the transaction was ended by TERMINATE TRANSACTIONS")
 }

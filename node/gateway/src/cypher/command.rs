@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use kotoba_cypher::{Command, Counters, ErrorKind};
+use kotoba_cypher::{Argument, Command, Counters, ErrorKind};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::schema::{Definition, Refusal, Rule, Schema, State};
 use kotoba_graph::value::Properties;
@@ -187,6 +187,7 @@ impl Gateway {
 
     async fn repair_index(&self, name: &str) -> Result<(), Failure> {
         let id = self.find_rule(name).await?;
+        self.check_access(&self.options())?;
         let message = match self.repair_rule(id).await? {
             Repaired::Whole => return Ok(()),
             Repaired::NotOnline => format!(
@@ -236,7 +237,11 @@ impl Gateway {
                 format!("{error}; run SHOW INDEXES to see whether the schema was changed"),
             ),
         };
-        let change = |schema: &mut Schema| self.check_writable().map(|()| change(schema));
+        let change = |schema: &mut Schema| {
+            self.check_writable()?;
+            self.check_access(&schema.options)?;
+            Ok(change(schema))
+        };
         self.schemas.change(change).await.map_err(unknown)?
     }
 
@@ -285,6 +290,26 @@ pub(super) fn actions_of(command: &Command) -> Actions {
         } => Actions::DROP_CONSTRAINT,
         Command::Drop { .. } => Actions::DROP_INDEX,
         Command::Await { .. } | Command::Administration(_) => Actions::NONE,
+    }
+}
+
+/// Returns the text of the audit log for a command that changes the schema.
+pub(super) fn describe(command: &Command, parameters: &Properties) -> Option<String> {
+    let kind = |is_constraint| if is_constraint { "constraint" } else { "index" };
+    let resolve = |name: &Argument| shortened(name.resolve(parameters).unwrap_or_default());
+    match command {
+        Command::Create { name, definition, .. } => Some(format!(
+            "{} {}on {:?} {:?} is created",
+            kind(definition.kind.is_constraint()),
+            name.as_ref().map(|name| resolve(name) + " ").unwrap_or_default(),
+            definition.label,
+            definition.properties
+        )),
+        Command::Drop {
+            name, is_constraint, ..
+        } => Some(format!("{} {} is dropped", kind(*is_constraint), resolve(name))),
+        Command::Repair { name } => Some(format!("index {} is repaired", shortened(name))),
+        Command::CreateLookupIndex { .. } | Command::Await { .. } | Command::Administration(_) => None,
     }
 }
 

@@ -11,23 +11,19 @@ use kotoba_graph::value::Value;
 use kotoba_import::Download;
 use kotoba_import::rows::{Format, Next, Quote, Rows, Style};
 use kotoba_import::text::Text;
-use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::spawn_blocking;
 
 use super::{Failure, code};
 use crate::Gateway;
+use crate::admission::{Client, Grant};
 
 /// A page of rows ends after so many bytes.
 const PAGE_BYTES: usize = 512 << 10;
-/// Each open file has a buffer of some MiB, and may occupy a blocking thread.
-const MAX_OPEN_FILES: usize = 32;
-
-static OPEN_FILES: Semaphore = Semaphore::const_new(MAX_OPEN_FILES);
 
 struct CsvFile {
     name: String,
     rows: Mutex<Rows<Text>>,
-    _place: SemaphorePermit<'static>,
+    _place: Grant,
 }
 
 fn unreadable(name: &str, reason: impl Display) -> Failure {
@@ -38,7 +34,7 @@ fn unreadable(name: &str, reason: impl Display) -> Failure {
 }
 
 /// A URL can contain a password or a token, which a message must not repeat.
-fn shown(url: &str) -> String {
+pub(super) fn shown(url: &str) -> String {
     let plain = url.split('?').next().unwrap_or_default();
     match (plain.split_once("://"), plain.rsplit_once('@')) {
         (Some((scheme, _)), Some((_, rest))) if scheme != "file" => format!("{scheme}://{rest}"),
@@ -46,14 +42,20 @@ fn shown(url: &str) -> String {
     }
 }
 
-fn take_place() -> Result<SemaphorePermit<'static>, Failure> {
-    let message = format!("this member is reading {MAX_OPEN_FILES} files already: try again later");
-    OPEN_FILES.try_acquire().map_err(|_| Failure::new(code::BUSY, message))
+/// Returns whether a statement may load from a server, so that its literals may contain a password, a signature or a header.
+///
+/// This looks at the whole text, because a URL may be put together from parts, or stand in a nested statement.
+pub(super) fn may_have_credentials(text: &str) -> bool {
+    let contains = |word: &str| {
+        let mut windows = text.as_bytes().windows(word.len());
+        windows.any(|window| window.eq_ignore_ascii_case(word.as_bytes()))
+    };
+    contains("load") && (contains("http") || contains("jsonParams"))
 }
 
 impl Gateway {
-    pub(super) async fn open_csv(&self, url: &str, delimiter: u8) -> Result<Reply, Failure> {
-        let place = take_place()?;
+    pub(super) async fn open_csv(&self, client: Client, url: &str, delimiter: u8) -> Result<Reply, Failure> {
+        let place = self.admission.files.take_now(client, 1)?;
         let opened = self.sources.open(url, Download::default()).await;
         let opened = opened.map_err(|error| unreadable(&shown(url), error))?;
         let format = Format {
@@ -73,14 +75,14 @@ impl Gateway {
     }
 
     /// APOC reports every failure with the code for procedures.
-    pub(super) async fn read_text(&self, request: TextRequest) -> Result<Reply, Failure> {
+    pub(super) async fn read_text(&self, client: Client, request: TextRequest) -> Result<Reply, Failure> {
         let TextRequest {
             url,
             headers,
             payload,
             max_bytes,
         } = request;
-        let place = take_place()?;
+        let place = self.admission.files.take_now(client, 1)?;
         let name = shown(&url);
         let failure =
             |reason: String| Failure::new(ErrorKind::ProcedureFailed.code(), unreadable(&name, reason).message);

@@ -11,7 +11,7 @@ use kotoba_state::meta::{Actions, DEFAULT_DATABASE};
 use kotoba_transaction::message;
 use tokio::time::timeout;
 
-use super::activity::Activity;
+use super::activity::{Activity, terminated};
 use super::execution::Prepared;
 use crate::Gateway;
 
@@ -98,7 +98,7 @@ impl Gateway {
 }
 
 fn terminate(activity: &Activity, by: &str) -> Properties {
-    let message = if activity.terminate() {
+    let message = if activity.terminate(terminated()) {
         tracing::info!(
             transaction = activity.name(),
             user = activity.user,

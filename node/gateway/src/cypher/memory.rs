@@ -7,10 +7,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use kotoba_cypher::{MemoryPool, Run};
 
 use crate::Gateway;
-use crate::admission::{Budget, Busy, ClientId, Grant, UNCOUNTED_BYTES};
+use crate::admission::{Budget, Busy, Client, Grant, UNCOUNTED_BYTES};
 
-/// Plans and buffered rows count for this client. As a part of their own client's share, they could keep its commit waiting.
-pub const NO_CLIENT: ClientId = ClientId(u64::MAX);
 /// A short statement takes this much without asking. The budget `short_queries` bounds the number of such statements.
 const SHORT_BYTES: usize = 256 << 10;
 /// Statements up to this size may exceed the budget by a sixteenth, so that large ones cannot make them fail.
@@ -18,7 +16,7 @@ const SMALL_BYTES: usize = 4 << 20;
 
 pub struct StatementMemory {
     budget: Arc<Budget>,
-    client: ClientId,
+    client: Client,
     ceiling: usize,
     grants: Mutex<Grants>,
 }
@@ -27,6 +25,8 @@ pub struct StatementMemory {
 struct Grants {
     /// This is held while the statement has a thread.
     thread: Option<Grant>,
+    /// A database's limit can make `thread` smaller than the share of a thread. The member's budget counts the rest.
+    rest_of_thread: Option<Grant>,
     /// This covers what the statement holds beyond `thread`.
     growth: Option<Grant>,
     has_had_thread: bool,
@@ -43,6 +43,12 @@ impl Gateway {
         limits.memory_bytes.max(self.admission.long_queries.terms.capacity / 2)
     }
 
+    /// Returns the memory that a statement of this client may grow to. The cache of its reads takes a quarter more.
+    pub(super) fn statement_limit_for(&self, client: Client) -> usize {
+        let of_database = client.memory_limit.map_or(usize::MAX, |limit| limit / 5 * 4);
+        self.statement_limit_bytes().min(of_database)
+    }
+
     /// Returns the memory that all statements together may hold. It is always enough for one statement at its limit.
     pub(super) fn statements_bytes(&self) -> usize {
         self.admission
@@ -54,7 +60,7 @@ impl Gateway {
 }
 
 impl StatementMemory {
-    pub fn new(gateway: &Gateway, client: ClientId) -> Arc<Self> {
+    pub fn new(gateway: &Gateway, client: Client) -> Arc<Self> {
         Arc::new(StatementMemory {
             budget: gateway.admission.long_queries.clone(),
             client,
@@ -68,19 +74,38 @@ impl StatementMemory {
         if self.grants().thread.is_some() {
             return Ok(());
         }
-        let mut grant = self.budget.charge(self.client, 0);
-        let has_begun = {
-            let grants = self.grants();
-            grants.has_had_thread || grants.growth.is_some()
+        // The other half of a database's limit stays free for its other statements.
+        let most = self.client.memory_limit.map_or(usize::MAX, |limit| limit / 2);
+        let least = self.budget.share_of_a_thread();
+        let grant = match self.resume(least.min(most)) {
+            Some(grant) => grant,
+            None => {
+                let amount = self.budget.amount_with_thread(bytes).min(most);
+                self.budget.take(self.client, amount).await?
+            }
         };
-        let has_resumed = has_begun && grant.try_resize(self.budget.share_of_a_thread(), self.ceiling_of_small());
-        if !has_resumed {
-            grant = self.budget.take_with_thread(self.client, bytes).await?;
-        }
+        let rest = least.checked_sub(grant.amount()).filter(|rest| *rest > 0);
         let mut grants = self.grants();
+        grants.rest_of_thread = rest.map(|rest| self.budget.charge(Client::NONE, rest));
         grants.thread = Some(grant);
         grants.has_had_thread = true;
         Ok(())
+    }
+
+    /// Returns the grant for the thread of a statement that has begun. What the statement holds already counts towards it.
+    fn resume(&self, amount: usize) -> Option<Grant> {
+        let mut grants = self.grants();
+        if !grants.has_had_thread && grants.growth.is_none() {
+            return None;
+        }
+        let growth = self.growth(&mut grants);
+        let total = growth.amount().max(amount);
+        if !growth.try_resize(total, self.ceiling_of_small()) {
+            return None;
+        }
+        let grant = self.budget.charge(self.client, amount);
+        growth.resize(total - amount);
+        Some(grant)
     }
 
     /// Keeps only what the statement holds while it waits for its client. If memory is scarce, it drops its cache too.
@@ -93,15 +118,14 @@ impl StatementMemory {
         if self.budget.usage().used > self.ceiling / 4 {
             run.clear_cache();
         }
-        let ceiling = if is_counted {
-            usize::MAX
-        } else {
-            self.ceiling_of_small()
-        };
-        if !self.growth(&mut grants).try_resize(run.trim_memory(), ceiling) {
-            return Err(self.budget.refuse());
+        let bytes = run.trim_memory();
+        if is_counted {
+            self.growth(&mut grants).resize(bytes);
+        } else if !self.growth(&mut grants).try_resize(bytes, self.ceiling_of_small()) {
+            return Err(self.budget.refuse(self.client, bytes));
         }
         grants.thread = None;
+        grants.rest_of_thread = None;
         Ok(())
     }
 
@@ -133,7 +157,7 @@ impl MemoryPool for StatementMemory {
         if bytes <= SHORT_BYTES {
             return true;
         }
-        if bytes > self.ceiling {
+        if bytes > self.client.memory_limit.unwrap_or(usize::MAX).min(self.ceiling) {
             return false;
         }
         let mut grants = self.grants();
@@ -144,7 +168,7 @@ impl MemoryPool for StatementMemory {
             self.ceiling
         };
         let fits = self.growth(&mut grants).try_resize(growth, ceiling);
-        grants.refusal = (!fits).then(|| self.budget.refuse());
+        grants.refusal = (!fits).then(|| self.budget.refuse(self.client, growth));
         fits
     }
 }

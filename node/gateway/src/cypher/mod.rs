@@ -4,6 +4,7 @@
 //! After a conflict they queue for advisory locks, and run again.
 
 mod activity;
+mod audit;
 mod command;
 mod contention;
 mod execution;
@@ -17,6 +18,7 @@ mod read_set;
 mod session;
 mod statements;
 mod statistics;
+mod supervision;
 mod usage;
 
 use std::collections::BTreeMap;
@@ -24,6 +26,7 @@ use std::time::Duration;
 
 pub use crate::failure::{Failure, code};
 pub(crate) use activity::Activities;
+pub use audit::{AuditRecord, AuditedAction};
 pub(crate) use contention::Contention;
 use futures::future::BoxFuture;
 use kotoba_cypher::{Administration, Cell, Counters, Description, Language, Listing, User};
@@ -36,7 +39,7 @@ pub(crate) use projections::Hosting;
 pub use session::Session;
 pub(crate) use statements::Statements;
 
-use crate::admission::Grant;
+use crate::admission::{Client, Grant};
 use crate::{Level, Reading};
 
 /// A text with its parameters.
@@ -53,6 +56,17 @@ pub trait Rights: Send + Sync {
     fn user(&self) -> Option<User>;
 
     fn is_admin(&self) -> bool;
+
+    /// Returns the client of a connection with the share of this user.
+    fn client(&self, connection: u64) -> Client;
+
+    /// Refuses a client that may access no database.
+    fn require_some_database(&self) -> Result<(), Failure>;
+
+    /// Returns whether the audit log has the actions of this kind.
+    fn audits(&self, action: AuditedAction) -> bool;
+
+    fn audit(&self, record: AuditRecord<'_>);
 
     /// Returns the address that the client has connected from.
     fn address(&self) -> std::net::IpAddr;
@@ -80,6 +94,7 @@ pub trait Rights: Send + Sync {
         &'a self,
         command: &'a Administration,
         parameters: &'a BTreeMap<String, Value>,
+        options: &'a BTreeMap<String, Value>,
     ) -> BoxFuture<'a, Result<bool, Failure>>;
 }
 

@@ -18,9 +18,8 @@ use kotoba_graph::value::Value;
 use tokio::time::{Instant, timeout};
 
 use super::execution::read_alone;
-use super::memory::NO_CLIENT;
 use crate::Gateway;
-use crate::admission::ClientId;
+use crate::admission::Client;
 
 /// A statement waits so long for a listing, or longer under EXPLAIN and PROFILE.
 const WAIT: Duration = Duration::from_millis(100);
@@ -133,7 +132,7 @@ impl Gateway {
     /// `has_written` tells that the transaction has changes, which a listing would not see.
     pub(super) async fn notifications(
         self: &Arc<Self>,
-        client: ClientId,
+        client: Client,
         plan: &Plan,
         has_written: bool,
     ) -> Vec<Notification> {
@@ -158,7 +157,7 @@ impl Gateway {
     }
 
     /// Returns whether the known names of this kind are complete now.
-    async fn renew_names(self: &Arc<Self>, client: ClientId, what: Mentioned, is_described: bool) -> bool {
+    async fn renew_names(self: &Arc<Self>, client: Client, what: Mentioned, is_described: bool) -> bool {
         let text = match what {
             Mentioned::Label => "CALL db.labels()",
             Mentioned::RelationshipType => "CALL db.relationshipTypes()",
@@ -177,7 +176,7 @@ impl Gateway {
         let gateway = self.clone();
         let listing = tokio::spawn(async move {
             let began = Instant::now();
-            let outcome = timeout(LIST_WITHIN, gateway.list_names(NO_CLIENT, what, text)).await;
+            let outcome = timeout(LIST_WITHIN, gateway.list_names(Client::NONE, what, text)).await;
             gateway.names.end_listing(what, began);
             outcome == Ok(true)
         });
@@ -185,7 +184,7 @@ impl Gateway {
     }
 
     /// Adds the names that a statement returns to the known ones. Returns whether those were all of its rows.
-    async fn list_names(self: &Arc<Self>, client: ClientId, what: Mentioned, text: &str) -> bool {
+    async fn list_names(self: &Arc<Self>, client: Client, what: Mentioned, text: &str) -> bool {
         let Ok(rows) = read_alone(self, client, text, Default::default(), None, MAX_NAMES).await else {
             return false;
         };

@@ -2,10 +2,13 @@
 //!
 //! A failure, or a call that is dropped, ends the transaction: the session is then to be reset.
 
+mod audit;
 mod database;
+mod held;
+mod limits;
 mod retry;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::mem;
 use std::pin::pin;
 use std::sync::Arc;
@@ -13,21 +16,23 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use kotoba_cypher::{Cell, Command, Effect, ErrorKind, Plan, leading_database};
+use kotoba_cypher::{Command, Effect, ErrorKind, Plan, leading_database};
 use kotoba_graph::change::Moment;
+use kotoba_graph::schema::DatabaseOptions;
 use kotoba_graph::value::Properties;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::Actions;
 use tokio::time::Instant;
 
-use super::activity::{Activity, Listed};
+use self::held::Held;
+use super::activity::{Activity, Listed, Places};
+use super::audit::PendingOutcome;
 use super::contention::Fingerprint;
 use super::execution::{Attempt, Lost, Prepared, Progress};
-use super::memory::NO_CLIENT;
 use super::statements::{Compiled, Planned};
 use super::{Failure, Notification, Options, Page, Rights, Statement, Summary, code};
 use crate::Gateway;
-use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES};
+use crate::admission::Client;
 
 /// Of one transaction.
 const MAX_OPEN_RESULTS: usize = 16;
@@ -45,9 +50,11 @@ pub struct Session {
     is_on_system: bool,
     /// What the statements of the transaction have needed so far.
     needed: Actions,
-    client: ClientId,
-    /// Between BEGIN and its end.
-    transaction: Option<Grant>,
+    client: Client,
+    /// The options that the database had when the transaction began.
+    database_options: DatabaseOptions,
+    /// This is set between BEGIN and its end.
+    is_explicit: bool,
     /// The rights with which the last statement began.
     rights: Option<Arc<dyn Rights>>,
     /// A statement that writes has begun, and is not committed yet.
@@ -63,32 +70,19 @@ pub struct Session {
     listed: Option<Listed>,
     /// The metadata of the next transaction.
     metadata: Properties,
-}
-
-/// Rows that wait for the client.
-struct Held {
-    statement: Arc<Prepared>,
-    rows: VecDeque<Vec<Cell>>,
-    /// Of the rows that were added since there were none.
-    bytes: usize,
-    /// The memory that those rows take.
-    memory: usize,
-    has_had_rows: bool,
-    /// Whether the client has pulled rows.
-    is_seen: bool,
-    grant: Option<Grant>,
-    summary: Option<Summary>,
+    pending_outcome: Option<PendingOutcome>,
 }
 
 impl Session {
-    pub fn new(gateway: Arc<Gateway>, client: ClientId) -> Self {
+    pub fn new(gateway: Arc<Gateway>, client: Client) -> Self {
         Session {
             default: gateway.clone(),
             gateway,
             is_on_system: false,
             needed: Actions::NONE,
             client,
-            transaction: None,
+            database_options: DatabaseOptions::default(),
+            is_explicit: false,
             rights: None,
             has_writes: false,
             was_outdated: false,
@@ -99,12 +93,13 @@ impl Session {
             is_committing: Arc::default(),
             listed: None,
             metadata: Properties::new(),
+            pending_outcome: None,
         }
     }
 
     /// Whether it has no transaction and no result.
     pub fn is_idle(&self) -> bool {
-        self.transaction.is_none() && self.results.is_empty()
+        !self.is_explicit && self.results.is_empty()
     }
 
     pub fn has_no_result(&self) -> bool {
@@ -112,7 +107,7 @@ impl Session {
     }
 
     pub fn is_in_transaction(&self) -> bool {
-        self.transaction.is_some()
+        self.is_explicit
     }
 
     /// While it is set a call should not be dropped: its client would not hear the outcome of a commit.
@@ -129,7 +124,8 @@ impl Session {
 
     /// Rolls back whatever is open.
     pub fn reset(&mut self) {
-        (self.transaction, self.attempt, self.statements) = (None, None, 0);
+        (self.is_explicit, self.attempt, self.statements) = (false, None, 0);
+        self.pending_outcome = None;
         self.results.clear();
         self.rights = None;
         self.listed = None;
@@ -150,7 +146,15 @@ impl Session {
     }
 
     fn open(&mut self, options: Options, rights: &dyn Rights) -> Box<Attempt> {
-        let listed = Listed::new(self.gateway.clone(), self.client, rights, mem::take(&mut self.metadata));
+        // BEGIN may name a database that the user cannot access. The transaction must not be listed there.
+        let is_hidden = self.is_explicit && !rights.actions_in(&self.gateway.name).contains(Actions::ACCESS);
+        let listed_in = if is_hidden {
+            self.default.empty_database()
+        } else {
+            self.gateway.clone()
+        };
+        let metadata = mem::take(&mut self.metadata);
+        let listed = Listed::new(listed_in, self.client, rights, metadata, self.timeout_of_database());
         let activity = self.listed.insert(listed).activity.clone();
         Attempt::new(self.gateway.clone(), self.client, options, activity)
     }
@@ -174,21 +178,16 @@ impl Session {
 
     pub fn begin(&mut self, options: Options, rights: &dyn Rights) -> Result<(), Failure> {
         self.expect_idle()?;
-        let full = || {
-            Failure::new(
-                code::TOO_MANY_TRANSACTIONS,
-                "this member or this connection has too many open transactions: commit or roll back some, or connect to another member",
-            )
-        };
-        self.transaction = Some(
-            self.gateway
-                .admission
-                .transactions
-                .try_take(self.client, 1)
-                .ok_or_else(full)?,
-        );
+        if !rights.actions_in(&self.gateway.name).contains(Actions::ACCESS) {
+            rights.require_some_database()?;
+        }
+        self.choose_tenants(rights);
+        let place = self.take_place_of_member(self.client.without_database())?;
+        self.is_explicit = true;
         self.statements = 0;
-        self.attempt = Some(self.open(options, rights).explicit());
+        self.options = options;
+        self.attempt = Some(self.open(self.with_timeout_of_database(options), rights).explicit());
+        self.activity()?.places().of_member = Some(place);
         Ok(())
     }
 
@@ -204,18 +203,21 @@ impl Session {
             if let Some(reason) = self.gateway.closed_because() {
                 return Err(Failure::new(code::UNAVAILABLE, reason));
             }
+            self.set_idle(false)?;
             if let Some(name) = leading_database(&statement.text) {
                 Box::pin(self.follow_use(&name, rights.as_ref())).await?;
+                self.set_idle(false)?;
             }
-            self.set_idle(false)?;
             if self.is_idle() {
                 self.needed = Actions::NONE;
+                self.choose_tenants(rights.as_ref());
             }
             self.require(Actions::READING, rights.as_ref())?;
             let Planned { compiled, grant } = self.gateway.plan(self.client, &statement.text).await?;
             let Compiled {
                 plan,
                 without_literals,
+                may_have_credentials,
                 was_short,
             } = compiled;
             if plan.writes {
@@ -224,6 +226,7 @@ impl Session {
             // A command checks its own rights when it runs.
             if plan.writes && plan.command.is_none() {
                 self.require(Actions::WRITING, rights.as_ref())?;
+                self.gateway.check_access(&self.database_options)?;
             }
             plan.check_database(&self.gateway.name)?;
             plan.check(&statement.parameters)?;
@@ -245,7 +248,7 @@ impl Session {
                 let is_read_only = options.is_read_only || !plan.writes;
                 self.options = Options {
                     is_read_only,
-                    ..options
+                    ..self.with_timeout_of_database(options)
                 };
                 let attempt = self.open(self.options, rights.as_ref());
                 self.attempt = Some(if plan.has_batches { attempt } else { attempt.first() });
@@ -255,9 +258,12 @@ impl Session {
                     "a transaction has at most {MAX_OPEN_RESULTS} open results: read or discard some"
                 )));
             }
-            let usage = self.gateway.statements.usage.open_call(without_literals);
+            self.take_place_of_database(&plan)?;
+            self.audit_statement(&plan, &without_literals, &rights)?;
+            let usage = self.gateway.statements.usage.open_call(without_literals.clone());
             let shown = match &plan.command {
                 Some(Command::Administration(command)) => command.shown_text().unwrap_or(&statement.text),
+                _ if may_have_credentials => &*without_literals,
                 _ => &statement.text,
             };
             self.activity()?.replace_statement(shown, Some(usage.clone()));
@@ -274,6 +280,7 @@ impl Session {
             let statement = Arc::new(Prepared {
                 text: (plan.fragment.is_some() || !self.gateway.database().is_default()).then_some(text),
                 plan,
+                without_literals,
                 parameters,
                 bytes,
                 user: rights.user(),
@@ -357,12 +364,10 @@ impl Session {
         let began = Instant::now();
         let produced = match !self.is_in_transaction() && !self.options.is_read_only {
             true => self.write_and_commit().await,
-            false if statement.plan.has_batches => {
-                let limit = self.gateway.query_limits.memory_bytes / 2;
-                self.run_until_held(limit)
-                    .await
-                    .map_err(|failure| retry::partly_committed(&statement, failure))
-            }
+            false if statement.plan.has_batches => self
+                .run_until_held(self.held_bytes_of_batches())
+                .await
+                .map_err(|failure| retry::partly_committed(&statement, failure)),
             false if statement.plan.writes => {
                 self.run_until_held(HELD_BACK_BYTES.min(self.gateway.query_limits.memory_bytes / 4))
                     .await
@@ -491,32 +496,6 @@ impl Session {
         self.results.values_mut().next_back().ok_or_else(ended)
     }
 
-    /// The statement had reserved the memory of these rows. It cannot reserve that of its next ones if the budget is full.
-    fn hold(&mut self, rows: Vec<Vec<Cell>>) -> Result<(), Failure> {
-        let gateway = self.gateway.clone();
-        let (held, limit) = (self.last()?, gateway.query_limits.memory_bytes);
-        let has_rows = !held.rows.is_empty();
-        held.bytes += rows.iter().flatten().map(Cell::bytes).sum::<usize>();
-        held.memory += rows.iter().flatten().map(Cell::memory).sum::<usize>();
-        held.has_had_rows |= !rows.is_empty();
-        held.rows.extend(rows);
-        let max_memory = gateway.statements_bytes() / 2;
-        if has_rows && (held.bytes > limit || held.memory > max_memory) {
-            let message = format!(
-                "more than {} MiB of rows would have to be buffered until a commit or during another statement: return fewer rows, or read them first",
-                limit.min(max_memory) >> 20
-            );
-            return Err(Failure::new(code::TOO_LARGE, message));
-        }
-        if held.memory > UNCOUNTED_BYTES {
-            let budget = &gateway.admission.long_queries;
-            held.grant
-                .get_or_insert_with(|| budget.charge(NO_CLIENT, 0))
-                .resize(held.memory.min(gateway.statements_bytes()));
-        }
-        Ok(())
-    }
-
     /// Runs the last statement until it ends, or until its waiting rows take so much memory.
     async fn run_until_held(&mut self, bytes: usize) -> Result<(), Failure> {
         while self.last()?.summary.is_none() && self.last()?.memory < bytes {
@@ -546,26 +525,16 @@ impl Session {
         activity.set_closing(true);
         activity.check()?;
         self.is_committing.store(true, Ordering::Relaxed);
+        let outcome_before = self.replace_outcome(audit::UNKNOWN);
         let committed = attempt.commit().await;
+        self.audit_commit(committed.as_ref().err().map(|lost| &lost.failure), outcome_before);
         self.is_committing.store(false, Ordering::Relaxed);
         self.has_writes &= committed.is_err();
         activity.set_closing(committed.is_ok());
-        committed
-    }
-}
-
-impl Held {
-    fn of(statement: Arc<Prepared>) -> Self {
-        Held {
-            statement,
-            rows: VecDeque::new(),
-            bytes: 0,
-            memory: 0,
-            has_had_rows: false,
-            is_seen: false,
-            grant: None,
-            summary: None,
+        if committed.is_ok() {
+            *activity.places() = Places::default();
         }
+        committed
     }
 }
 

@@ -13,11 +13,11 @@ use kotoba_graph::key::DatabaseId;
 use kotoba_state::meta::{LEVEL_OF_INDEXES, LEVEL_OF_VECTORS};
 
 use super::Failure;
-use super::memory::NO_CLIENT;
+use super::import::may_have_credentials;
 use super::statistics::Sampler;
 use super::usage::UsageTable;
 use crate::Gateway;
-use crate::admission::{ClientId, Grant, on_own_thread};
+use crate::admission::{Client, Grant, on_own_thread};
 
 /// A longer text has its data inside, and will not come again. It is compiled on a thread of its own.
 pub(super) const SHORT_TEXT_BYTES: usize = 8 << 10;
@@ -70,6 +70,8 @@ pub struct Compiled {
     pub plan: Arc<Plan>,
     /// The statistics of statements are kept under this text.
     pub without_literals: Arc<str>,
+    /// Lists and logs must show the text without its literals.
+    pub may_have_credentials: bool,
     /// Whether the previous run of this text was short.
     pub was_short: Arc<AtomicBool>,
 }
@@ -103,7 +105,7 @@ impl Gateway {
         self.schemas.level() >= LEVEL_OF_VECTORS
     }
 
-    pub(super) async fn plan(&self, client: ClientId, text: &str) -> Result<Planned, Failure> {
+    pub(super) async fn plan(&self, client: Client, text: &str) -> Result<Planned, Failure> {
         let planned = self.cached_or_compiled(client, text).await?;
         if !planned.compiled.plan.uses_statistics || !self.keeps_counts() {
             return Ok(planned);
@@ -149,7 +151,7 @@ impl Gateway {
         Some(plan)
     }
 
-    async fn cached_or_compiled(&self, client: ClientId, text: &str) -> Result<Planned, Failure> {
+    async fn cached_or_compiled(&self, client: Client, text: &str) -> Result<Planned, Failure> {
         let (schema, statistics) = (self.schemas.get()?.newest, self.statements.sampler.statistics());
         let (cached, procedures) = {
             let Caches {
@@ -200,6 +202,7 @@ impl Gateway {
             .map(|plan| Compiled {
                 plan: Arc::new(plan),
                 without_literals: without_literals(&shared_text).into(),
+                may_have_credentials: may_have_credentials(&shared_text),
                 was_short: Arc::default(),
             })
         };
@@ -221,7 +224,7 @@ impl Gateway {
             let compile = compile.clone();
             match on_own_thread(async move { compile(bytes.min(MAX_PLAN_BYTES)) }).await {
                 Ok(compiled) => {
-                    let grant = Some(budget.charge(NO_CLIENT, compiled.plan.bytes));
+                    let grant = Some(budget.charge(client.aside(), compiled.plan.bytes));
                     return Ok(Planned { compiled, grant });
                 }
                 Err(error) if is_too_large(&error) && bytes < MAX_PLAN_BYTES => bytes = MAX_COMPILE_BYTES,

@@ -1,6 +1,9 @@
 //! The databases of a cluster: finding their gateways, and creating and dropping them. docs/design/databases.md has the design.
 
+mod copier;
+mod copy;
 mod lifecycle;
+mod options;
 mod restore;
 
 use std::collections::BTreeMap;
@@ -11,13 +14,16 @@ use kotoba_cluster::catalogue::sequences::SequenceError;
 use kotoba_cypher::ErrorKind;
 use kotoba_graph::key::DatabaseId;
 use kotoba_graph::limits::shortened;
+use kotoba_graph::schema::{DatabaseOptions, Schema};
 use kotoba_state::meta::{
-    Answer, Catalogue, Command, DEFAULT_DATABASE, Database, DatabaseCommand, LEVEL_OF_DATABASES, MAX_DATABASES,
-    SYSTEM_DATABASE, check_database_name,
+    Answer, Catalogue, Command, DEFAULT_DATABASE, Database, DatabaseCommand, LEVEL_OF_DATABASES, LEVEL_OF_TENANTS,
+    MAX_DATABASES, SYSTEM_DATABASE, StoredSchema, check_database_name,
 };
 use kotoba_transaction::ReadError;
 use tokio::time::Instant;
 
+pub use self::copy::DatabaseCopy;
+pub(crate) use self::options::{DatabaseUsage, TransactionPlace};
 pub use self::restore::DatabaseRestore;
 use crate::Gateway;
 use crate::failure::{Failure, code};
@@ -56,9 +62,10 @@ impl Gateway {
             Box::pin(self.refresh_catalogue()).await?;
         }
         find().ok_or_else(|| match self.schemas.catalogue().databases.named(name) {
-            Some((_, row)) if row.restore.is_some() => {
-                Failure::new(code::UNAVAILABLE, format!("the database {name} is being restored"))
-            }
+            Some((_, row)) if row.restore.is_some() => Failure::new(
+                code::UNAVAILABLE,
+                format!("the database {name} is being restored or copied"),
+            ),
             Some(_) => Failure::new(code::UNAVAILABLE, format!("the database {name} is being created")),
             None => not_found(name),
         })
@@ -94,6 +101,7 @@ impl Gateway {
                 statements: self.statements.for_another_database(),
                 names: Default::default(),
                 neighbourhoods: Mutex::default(),
+                usage: DatabaseUsage::default(),
                 others: Mutex::default(),
                 closed: self.closed.clone(),
                 sequences: self.sequences.clone(),
@@ -164,11 +172,29 @@ impl Gateway {
     }
 
     /// Returns when every member can use the database. The result is false if it existed and was kept.
-    pub async fn create_database(&self, name: &str, existing: Existing) -> Result<bool, Failure> {
+    pub async fn create_database(
+        &self,
+        name: &str,
+        existing: Existing,
+        options: DatabaseOptions,
+    ) -> Result<bool, Failure> {
+        let mut row = Database {
+            name: name.to_owned(),
+            ..Database::default()
+        };
+        if options != DatabaseOptions::default() {
+            self.check_level_of_options()?;
+            let mut schema = Schema::default();
+            schema.set_options(options);
+            row.schema = StoredSchema {
+                revision: 1,
+                bytes: schema.encode(),
+            };
+        }
         if existing == Existing::Replace {
             self.drop_database(name, true).await?;
         }
-        match self.create_noted_database(name, "").await? {
+        match self.create_from_row(row).await? {
             false if existing == Existing::Refuse => Err(exists(name)),
             is_new => Ok(is_new),
         }
@@ -181,6 +207,10 @@ impl Gateway {
             note: note.to_owned(),
             ..Database::default()
         };
+        self.create_from_row(row).await
+    }
+
+    async fn create_from_row(&self, row: Database) -> Result<bool, Failure> {
         let (number, is_new) = self.add_database(row).await?;
         if number != DatabaseId::DEFAULT.0 {
             self.wait_until_recorded(number).await?;
@@ -242,7 +272,12 @@ impl Gateway {
         self.check_level_of_databases()?;
         self.check_writable()?;
         self.try_tombstones().await?;
-        let dropped = self.change_databases(DatabaseCommand::Drop { number }).await?;
+        let command = if self.schemas.level() >= LEVEL_OF_TENANTS {
+            DatabaseCommand::DropKeepingDenials { number }
+        } else {
+            DatabaseCommand::Drop { number }
+        };
+        let dropped = self.change_databases(command).await?;
         dropped.map_err(|reason| Failure::new(code::ACCESS_MODE, reason))
     }
 

@@ -8,6 +8,7 @@ use kotoba_graph::short_id::USABLE_SEQUENCES;
 use kotoba_state::meta::{Database, DatabaseCommand, LEVEL_OF_BLOCKS, SEQUENCE_GAP, StoredSchema};
 use kotoba_transaction::Writes;
 
+use super::copy::Origin;
 use super::exists;
 use crate::failure::{Failure, code};
 use crate::{Applied, Gateway};
@@ -40,10 +41,11 @@ impl Gateway {
             .unbuilt()?
             .with_substrings();
         if !(1..=MAX_SOURCE_BYTES).contains(&restore.source.len())
+            || Origin::parse(&restore.source).is_some()
             || restore.next_sequence >= USABLE_SEQUENCES - 2 * SEQUENCE_GAP
         {
             return Err(invalid(
-                "the name of the backup is too long, or its counters leave no room for new entities",
+                "the name of the backup is too long or reserved, or its counters leave no room for new entities",
             ));
         }
         let bytes = schema.encode();

@@ -1,14 +1,15 @@
 //! Short and long queries. A query that begins at what it names, or at an index, is tried as a short one, on the runtime. If it reads too much it
 //! is dropped before any row is sent, and begins anew as a long one, as scans do from the start.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use kotoba_graph::query::Query;
 use tokio::sync::SemaphorePermit;
 
-use super::{Part, Parts, QueryError, QueryRequest, RunningQuery};
+use super::{Part, Parts, QueryError, QueryLimits, QueryRequest, RunningQuery};
 use crate::Gateway;
-use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
+use crate::admission::{Client, Grant, UNCOUNTED_BYTES, on_own_thread};
 
 /// What a short query may read: some milliseconds of work.
 const SHORT_READS: usize = 2_048;
@@ -31,11 +32,15 @@ pub(super) struct Work {
 impl Gateway {
     pub(super) async fn admit_query(
         self: &Arc<Self>,
-        client: ClientId,
+        client: Client,
         ask: QueryRequest,
         parts: &Parts<impl Part>,
     ) -> Result<(), QueryError> {
-        let mut running = self.running(Class::Short, client, ask.wants_tags, parts)?;
+        let options = self.options();
+        let client = self.as_tenant_with(client, &options);
+        let _place = self.take_transaction_place(&options)?;
+        let limits = self.query_limits_for(client);
+        let mut running = self.running(Class::Short, client, &limits, ask.wants_tags, parts)?;
         // A long list of values takes milliseconds to turn into ranges.
         if !ask.is_search() || (ask.listed_values() <= SHORT_VALUES && ask.lookup(&running.schema).is_some()) {
             if !ask.is_of_one_node() {
@@ -52,28 +57,38 @@ impl Gateway {
 
     async fn run_long(
         self: Arc<Self>,
-        client: ClientId,
+        client: Client,
         ask: QueryRequest,
         parts: Parts<impl Part>,
     ) -> Result<(), QueryError> {
         // A query that cannot be right does not queue.
-        ask.plan(ask.cursor()?.map(|cursor| cursor.position), None, &self.query_limits)?;
+        let limits = self.query_limits_for(client).into_owned();
+        ask.plan(ask.cursor()?.map(|cursor| cursor.position), None, &limits)?;
         let keeps_rows = !ask.order.is_empty() || matches!(ask.query, Query::Traverse(_) | Query::ShortestPath(_));
-        let bytes = self.query_limits.memory_bytes / if keeps_rows { 1 } else { 2 };
+        let bytes = limits.memory_bytes / if keeps_rows { 1 } else { 2 };
         let grant = self.admission.long_queries.take_with_thread(client, bytes).await?;
         on_own_thread(async move {
             let _grant = grant;
-            self.running(Class::Long, client, ask.wants_tags, &parts)?
+            self.running(Class::Long, client, &limits, ask.wants_tags, &parts)?
                 .run(&ask)
                 .await
         })
         .await
     }
 
+    fn query_limits_for(&self, client: Client) -> Cow<'_, QueryLimits> {
+        let mut limits = Cow::Borrowed(&self.query_limits);
+        if let Some(limit) = client.memory_limit.filter(|limit| *limit < limits.memory_bytes) {
+            limits.to_mut().memory_bytes = limit;
+        }
+        limits
+    }
+
     fn running<'a, P>(
         &'a self,
         class: Class,
-        client: ClientId,
+        client: Client,
+        limits: &'a QueryLimits,
         wants_tags: bool,
         parts: &'a Parts<P>,
     ) -> Result<RunningQuery<'a, P>, QueryError> {
@@ -81,7 +96,7 @@ impl Gateway {
             schema: self.schemas.get()?.newest,
             level: self.schemas.level(),
             snapshots: self.snapshots(),
-            limits: &self.query_limits,
+            limits,
             admission: &self.admission,
             class,
             client,

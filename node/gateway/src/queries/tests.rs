@@ -177,7 +177,7 @@ async fn answer_as_long(
         schema: Arc::default(),
         level: 0,
         class: Class::Long,
-        client: ClientId::default(),
+        client: Client::default(),
         short_grant: None,
         wants_tags: false,
         parts: &parts,

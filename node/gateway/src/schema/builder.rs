@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::future::{BoxFuture, join4};
+use futures::future::{BoxFuture, join_all};
 use kotoba_graph::id::Slot;
 use kotoba_graph::key::index::RULES;
 use kotoba_graph::schema::{Rule, Schema, State, Violation};
@@ -41,18 +41,18 @@ struct Building {
 }
 
 impl Gateway {
-    /// Does the meta leader's work on indexes, on databases and on old records. Never returns.
+    /// Supervises this member's transactions, and does the meta leader's work on indexes, databases and old records. Never returns.
     pub fn work_in_background(self: Arc<Self>) -> BoxFuture<'static, ()> {
         Box::pin(async move {
-            let others = Box::pin(self.build_in_other_databases());
-            let separation = Box::pin(self.separate_in_background());
-            join4(
+            let loops: [BoxFuture<'_, ()>; 6] = [
                 self.build_indexes(),
-                others,
+                Box::pin(self.build_in_other_databases()),
                 Box::pin(self.manage_databases()),
-                separation,
-            )
-            .await;
+                Box::pin(self.separate_in_background()),
+                Box::pin(self.copy_databases()),
+                Box::pin(self.supervise_transactions()),
+            ];
+            join_all(loops).await;
         })
     }
 

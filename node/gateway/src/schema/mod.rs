@@ -252,7 +252,7 @@ impl Schemas {
     }
 }
 
-/// Refuses a schema of this size if there is no room beside the schemas of the other databases.
+/// Refuses a schema of this size if it takes more than three quarters of the room that the other databases leave.
 pub fn check_total_size(catalogue: &Catalogue, database: Option<DatabaseId>, bytes: usize) -> Result<(), Refusal> {
     let all = catalogue
         .databases
@@ -260,13 +260,28 @@ pub fn check_total_size(catalogue: &Catalogue, database: Option<DatabaseId>, byt
         .map(|(number, row)| (number, &row.schema))
         .chain([(0, &catalogue.schema)]);
     let others = all.filter(|(number, _)| Some(DatabaseId(*number)) != database);
-    match others.map(|(_, schema)| schema.bytes.len()).sum::<usize>() {
-        other_bytes if other_bytes > 0 && other_bytes + bytes > MAX_TOTAL_BYTES => Err(Refusal::TooMany),
-        _ => Ok(()),
+    let other_bytes: usize = others.map(|(_, schema)| schema.bytes.len()).sum();
+    if bytes > MAX_TOTAL_BYTES.saturating_sub(other_bytes) / 4 * 3 {
+        return Err(Refusal::TooMany);
     }
+    Ok(())
 }
 
 fn first_slots_of(layout: &Layout) -> Vec<Slot> {
     let first_slot = |partition| Slot::new(layout.slots_of(partition).0);
     layout.all().into_iter().filter_map(first_slot).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_database_gets_three_quarters_of_the_room_that_the_others_leave() {
+        let mut catalogue = Catalogue::default();
+        let fits = |catalogue: &Catalogue, kib: usize| check_total_size(catalogue, None, kib << 10).is_ok();
+        assert!(fits(&catalogue, 1_536) && !fits(&catalogue, 1_537));
+        catalogue.schema.bytes = vec![0; 1_536 << 10];
+        assert!(fits(&catalogue, 384) && !fits(&catalogue, 385));
+    }
 }

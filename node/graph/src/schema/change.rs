@@ -32,7 +32,7 @@ pub enum Refusal {
     )]
     Invalid,
     #[error(
-        "a graph has at most {MAX_RULES} indexes and constraints, whose names take at most 2 MiB in all databases: drop some"
+        "a graph has at most {MAX_RULES} indexes and constraints, and one database gets at most three quarters of what the others leave of 2 MiB for their names: drop some"
     )]
     TooMany,
 }
@@ -102,6 +102,7 @@ impl Schema {
                 ..rule.clone()
             });
         }
+        schema.set_options(self.options);
         (schema.rules.len() <= MAX_RULES)
             .then_some(schema)
             .ok_or(Refusal::TooMany)
@@ -122,6 +123,7 @@ impl Schema {
         });
         Schema {
             rules: settled.collect(),
+            options: self.options,
             ..Schema::default()
         }
     }

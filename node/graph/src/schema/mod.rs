@@ -9,6 +9,7 @@ mod change;
 mod entry;
 mod language;
 mod lookup;
+mod options;
 mod property_types;
 mod search;
 mod search_options;
@@ -18,6 +19,7 @@ pub use change::Refusal;
 pub use entry::{Entry, Violation};
 pub use language::Language;
 pub use lookup::{Choice, Lookup, Shape};
+pub use options::{DatabaseLimits, DatabaseOptions};
 pub use property_types::{PropertyTypes, SCALAR_TYPES, scalar_type_of};
 pub use search::{Analyzer, Digest, Indexed, MAX_DIMENSIONS, Method, Quantization, Search, Similarity};
 use serde::{Deserialize, Serialize};
@@ -27,6 +29,8 @@ use crate::id::Slot;
 use crate::record;
 
 const FORMAT: u8 = 1;
+/// The options of the database follow the fields of the first format. This needs format level 4.
+const FORMAT_WITH_OPTIONS: u8 = 2;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Schema {
@@ -36,6 +40,8 @@ pub struct Schema {
     /// The rules are sorted by id. Code that adds or removes a rule must reset `by_label`.
     pub rules: Vec<Rule>,
     last_id: u32,
+    #[serde(skip)]
+    pub options: DatabaseOptions,
     /// These are the first slots of all founding partitions but the first, ascending.
     #[serde(skip)]
     later_slots: Vec<Slot>,
@@ -142,6 +148,10 @@ impl Schema {
         let schema = match bytes.split_first() {
             None => Schema::default(),
             Some((&FORMAT, body)) => postcard::from_bytes(body).map_err(record::Error::Malformed)?,
+            Some((&FORMAT_WITH_OPTIONS, body)) => {
+                let (schema, options) = postcard::from_bytes(body).map_err(record::Error::Malformed)?;
+                Schema { options, ..schema }
+            }
             Some((format, _)) => return Err(record::Error::UnknownFormat(*format)),
         };
         let later_slots = first_slots
@@ -162,7 +172,12 @@ impl Schema {
     }
 
     pub fn encode(&self) -> Vec<u8> {
-        postcard::to_extend(self, vec![FORMAT]).expect("a vector takes every byte")
+        let encoded = if self.options == DatabaseOptions::default() {
+            postcard::to_extend(self, vec![FORMAT])
+        } else {
+            postcard::to_extend(&(self, self.options), vec![FORMAT_WITH_OPTIONS])
+        };
+        encoded.expect("a vector takes every byte")
     }
 
     pub fn rule(&self, id: u32) -> Option<&Rule> {

@@ -11,7 +11,7 @@ use super::{Mode, Outcome};
 use crate::fields::{IntoValue, list};
 use crate::memory::{Part, Reservation};
 use crate::options::float;
-use crate::projection::{Column, Merge, NodeProperty, RelationshipProperty, TypeDraft};
+use crate::projection::{Column, Merge, NodeProperty, RelationshipProperty, TypeDraft, bytes_of_names};
 
 /// The properties that the mode `write` gives to the relationship of a path, beside its total cost.
 #[derive(Clone, Copy, Default)]
@@ -73,7 +73,7 @@ impl Run<'_> {
             let sources = (0..count as Node).map(|original| view.node_at(original).map(|node| node as usize));
             column = self.context.job().alone(|_| Ok(column.rearranged(sources)))?;
         }
-        let bytes = column.bytes();
+        let bytes = column.bytes() + view.labels.len() * bytes_of_names(&self.new_property);
         let property = NodeProperty {
             column: Part::new(column, bytes, reservation)?,
             default: None,

@@ -236,7 +236,7 @@ impl Planned {
                 "Missing information for implicit graph creation. Specify `nodeProjection` and `relationshipProjection`.",
             ));
         };
-        let definition = Definition::read(&labels, &types, &mut options)?;
+        let definition = Definition::read(context, &labels, &types, &mut options)?;
         Ok(Planned {
             estimate: definition.estimate(context, &mut options)?,
             is_undirected: definition.is_undirected(),

@@ -50,6 +50,20 @@ pub fn list(context: &Context) -> Result<Page> {
     context.give_fields(rows.into_iter())
 }
 
+/// Lists the projections of all databases, so that an administrator can find what takes the memory.
+pub fn list_all(context: &Context) -> Result<Page> {
+    let is_listed = |key: &Key| context.caller.is_admin || key.user == context.caller.user;
+    let row = |(key, projection): (&Key, &Arc<Projection>)| {
+        Fields::default()
+            .with("database", &key.database_name)
+            .with("user", &key.user)
+            .with("graphName", &key.name)
+            .with("sizeInBytes", projection.bytes())
+    };
+    let projections = context.store.projections().clone();
+    context.give_fields(projections.iter().filter(|(key, _)| is_listed(key)).map(row))
+}
+
 fn degree_distribution(context: &Context, projection: &Projection) -> Result<Fields> {
     let _reservation = Reservation::of(context.host, 8 * projection.ids.len())?;
     let mut degrees = vec![0.0; projection.ids.len()];

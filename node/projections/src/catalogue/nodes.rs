@@ -11,7 +11,7 @@ use crate::fields::{Fields, IntoValue, list, quoted_list};
 use crate::memory::Reservation;
 use crate::options::{Options, checked_name, elements, integer, names, wrong_type};
 use crate::project::passing_nodes;
-use crate::projection::{ALL, ANY, Column, Label, Projection, View, node_set};
+use crate::projection::{ALL, ANY, Column, Label, Projection, View};
 use crate::{Error, Page, Result};
 
 pub fn stream(context: &Context) -> Result<Page> {
@@ -136,10 +136,8 @@ pub fn add_label(context: &Context) -> Result<Page> {
             .into_iter()
             .flat_map(|label| label.nodes.ones());
         let members = earlier.chain(nodes.iter().map(|node| *node as usize));
-        let label = Label {
-            nodes: node_set(context.host, projection.ids.len(), members)?,
-            properties: projection.properties.keys().cloned().collect(),
-        };
+        let properties = projection.properties.keys().cloned().collect();
+        let label = Label::new(context.host, projection.ids.len(), members, properties)?;
         projection.labels.insert(name.clone(), label);
         Ok(())
     })?;

@@ -9,7 +9,8 @@ use kotoba_graph::value::Value;
 
 use crate::context::Context;
 use crate::estimate::Estimate;
-use crate::fields::Fields;
+use crate::fields::{Fields, bytes_of};
+use crate::memory::Reservation;
 use crate::options::{Options, checked_name, elements, float};
 use crate::projection::{ALL, ANY, Builder, Cell, Merge, RelationshipProperty, TypeDraft};
 use crate::{Counts, Error, Result};
@@ -22,12 +23,18 @@ pub const ORIENTATIONS: [(&str, Orientation); 3] = [
 /// An estimate can be made for so many nodes and relationships.
 const MAX_NODES: usize = u32::MAX as usize;
 const MAX_RELATIONSHIPS: usize = 1 << 40;
+/// A label, a type or a property takes about so much with its defaults, beside the options that were given.
+const BYTES_OF_AN_ENTRY: usize = 1_500;
+/// The definition, the configuration and the result each show an entry, and the page has it once more.
+const COPIES_OF_AN_ENTRY: usize = 4;
 
 pub struct Definition {
     pub labels: Vec<LabelDefinition>,
     pub types: Vec<TypeDefinition>,
     /// A relationship of a projected type whose node is not projected is an error.
     pub validates: bool,
+    /// Every label and every type has its own copy of the common properties, so a definition can be far larger than its arguments.
+    _reservation: Reservation,
 }
 
 pub struct LabelDefinition {
@@ -57,25 +64,27 @@ pub struct TypeDefinition {
 }
 
 impl Definition {
-    pub fn read(labels: &Value, types: &Value, options: &mut Options) -> Result<Self> {
+    pub fn read(context: &Context, labels: &Value, types: &Value, options: &mut Options) -> Result<Self> {
         let mut common = |name| {
             options.shown.set(name, Fields::default());
             options.take_unseen(name).unwrap_or(Value::Null)
         };
         let of_all_nodes = common("nodeProperties");
         let of_all_relationships = common("relationshipProperties");
-        let label = |(name, options)| LabelDefinition::read(name, options, &of_all_nodes);
-        let of_type = |(name, options)| TypeDefinition::read(name, options, &of_all_relationships);
+        let mut reservation = Reservation::new(context.host);
+        let labels = entries(&[labels], "label", &mut reservation)?
+            .into_iter()
+            .map(|(name, options)| LabelDefinition::read(name, options, &of_all_nodes, &mut reservation))
+            .collect::<Result<_>>()?;
+        let types = entries(&[types], "type", &mut reservation)?
+            .into_iter()
+            .map(|(name, options)| TypeDefinition::read(name, options, &of_all_relationships, &mut reservation))
+            .collect::<Result<_>>()?;
         let definition = Definition {
-            labels: entries(&[labels], "label")?
-                .into_iter()
-                .map(label)
-                .collect::<Result<_>>()?,
-            types: entries(&[types], "type")?
-                .into_iter()
-                .map(of_type)
-                .collect::<Result<_>>()?,
+            labels,
+            types,
             validates: options.flag("validateRelationships", false)?,
+            _reservation: reservation,
         };
         if definition.labels.is_empty() {
             return Err(Error::refused(
@@ -150,13 +159,13 @@ impl Definition {
 }
 
 impl LabelDefinition {
-    fn read(name: String, mut options: Options, of_all: &Value) -> Result<Self> {
+    fn read(name: String, mut options: Options, of_all: &Value, reservation: &mut Reservation) -> Result<Self> {
         let label = checked_name("label", &options.take_or("label", &name))?;
         let own = options.take_unseen("properties").unwrap_or(Value::Null);
         options.finish()?;
         let mut properties = Vec::new();
         let mut shown = Fields::default();
-        for (name, mut options) in entries(&[&own, of_all], "property")? {
+        for (name, mut options) in entries(&[&own, of_all], "property", reservation)? {
             let key = checked_name("property", &options.take_or("property", &name))?;
             let default = Cell::of(&options.take_or("defaultValue", Value::Null))?;
             options.finish()?;
@@ -173,7 +182,7 @@ impl LabelDefinition {
 }
 
 impl TypeDefinition {
-    fn read(name: String, mut options: Options, of_all: &Value) -> Result<Self> {
+    fn read(name: String, mut options: Options, of_all: &Value, reservation: &mut Reservation) -> Result<Self> {
         let type_name = checked_name("type", &options.take_or("type", &name))?;
         let orientation = options.word("orientation", &ORIENTATIONS)?;
         let merge = options.word("aggregation", &Merge::WORDS)?;
@@ -183,7 +192,7 @@ impl TypeDefinition {
         options.finish()?;
         let mut properties = Vec::new();
         let mut shown = Fields::default();
-        for (name, mut options) in entries(&[&own, of_all], "property")? {
+        for (name, mut options) in entries(&[&own, of_all], "property", reservation)? {
             let key = checked_name("property", &options.take_or("property", &name))?;
             let default = Some(options.take_or("defaultValue", Value::Null)).filter(|value| *value != Value::Null);
             let property = RelationshipProperty {
@@ -213,11 +222,13 @@ impl TypeDefinition {
 }
 
 /// Returns the names that some arguments define, with their options. A name in the place of options is the option `source`.
-fn entries(arguments: &[&Value], source: &str) -> Result<Vec<(String, Options)>> {
+fn entries(arguments: &[&Value], source: &str, reservation: &mut Reservation) -> Result<Vec<(String, Options)>> {
     let mut entries = Vec::<(String, Options)>::new();
+    let mut names = BTreeSet::new();
     let mut add = |name: &Value, options: &Value| {
+        reservation.add(COPIES_OF_AN_ENTRY * (BYTES_OF_AN_ENTRY + 2 * bytes_of(name) + bytes_of(options)))?;
         let name = checked_name(source, name)?;
-        if entries.iter().any(|(other, _)| *other == name) {
+        if !names.insert(name.clone()) {
             return Err(Error::refused(format!("Duplicate {source} `{name}`")));
         }
         let options = match options {

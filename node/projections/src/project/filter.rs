@@ -9,7 +9,7 @@ use crate::context::Context;
 use crate::fields::Fields;
 use crate::memory::{Part, Reservation};
 use crate::options::checked_name;
-use crate::projection::{Label, NodeProperty, Projection, RelationshipType, node_set};
+use crate::projection::{Label, NodeProperty, Projection, RelationshipType};
 use crate::{Condition, Error, Page, Result};
 
 pub fn from_projection(context: &Context) -> Result<Page> {
@@ -83,10 +83,7 @@ fn with_nodes(context: &Context, original: &Projection, nodes: &[Node]) -> Resul
     projection.ids = Part::new(ids, 8 * nodes.len(), reservation)?;
     for (name, label) in &original.labels {
         let members = (0..nodes.len()).filter(|node| label.nodes.contains(nodes[*node] as usize));
-        let copy = Label {
-            nodes: job.alone(|_| Ok(node_set(host, nodes.len(), members)))??,
-            properties: label.properties.clone(),
-        };
+        let copy = job.alone(|_| Ok(Label::new(host, nodes.len(), members, label.properties.clone())))??;
         projection.labels.insert(name.clone(), copy);
     }
     for (name, property) in &original.properties {

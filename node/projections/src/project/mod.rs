@@ -19,7 +19,7 @@ use crate::{Error, Page, Result};
 pub fn from_store(context: &Context) -> Result<Page> {
     let mut options = context.begin(context.argument(3), "readConcurrency")?;
     let name = new_name(context)?;
-    let definition = Definition::read(context.argument(1), context.argument(2), &mut options)?;
+    let definition = Definition::read(context, context.argument(1), context.argument(2), &mut options)?;
     options.finish()?;
     let (projection, unused) = scan::project(context, &definition)?;
     let result = add(context, &name, projection, options.shown)?;
@@ -31,7 +31,7 @@ pub fn from_store(context: &Context) -> Result<Page> {
 
 pub fn estimate_from_store(context: &Context) -> Result<Page> {
     let mut options = context.begin(context.argument(2), "readConcurrency")?;
-    let definition = Definition::read(context.argument(0), context.argument(1), &mut options)?;
+    let definition = Definition::read(context, context.argument(0), context.argument(1), &mut options)?;
     Ok(definition.estimate(context, &mut options)?.into_page(context))
 }
 

@@ -7,10 +7,12 @@ use hashbrown::HashMap;
 use kotoba_algorithms::graph::{Aggregation, Orientation, Property, RelationshipList};
 use kotoba_algorithms::{Job, NO_NODE, Node};
 
-use super::{Cell, Column, Label, Merge, NodeProperty, Projection, RelationshipProperty, RelationshipType, node_set};
+use super::{Cell, Column, Label, Merge, NodeProperty, Projection, RelationshipProperty, RelationshipType};
 use crate::memory::{Part, Reservation};
 use crate::{Error, Host, Result};
 
+/// The schema shows a default value once for each label, so its text is cut after so many characters.
+const MAX_SHOWN_DEFAULT: usize = 256;
 /// Each node takes so much until the projection is finished: in the hash table as it doubles, and for its final number.
 const BYTES_OF_A_NODE: usize = 72;
 /// A label, a type or a property takes about so much beside its arrays.
@@ -152,8 +154,8 @@ impl<'a> Builder<'a> {
             let has_label = |node: &usize| words.get(node / 64).is_some_and(|word| word >> (node % 64) & 1 == 1);
             let members = (0..count.min(64 * words.len())).filter(has_label);
             let members = members.map(|node| final_numbers[node] as usize);
-            let nodes = job.alone(|_| Ok(node_set(host, count, members)))??;
-            projection.labels.insert(name, Label { nodes, properties });
+            let label = job.alone(|_| Ok(Label::new(host, count, members, properties)))??;
+            projection.labels.insert(name, label);
         }
         for (name, PropertyDraft { mut cells, default }) in self.properties {
             let own = Reservation::of(host, count * (size_of::<Cell>() + 8 + default.heap_bytes()))?;
@@ -168,7 +170,9 @@ impl<'a> Builder<'a> {
             let bytes = column.bytes();
             let property = NodeProperty {
                 column: Part::new(column, bytes, own)?,
-                default: default.shown(),
+                default: default
+                    .shown()
+                    .map(|text| text.chars().take(MAX_SHOWN_DEFAULT).collect()),
                 is_persistent: self.is_persistent,
             };
             projection.properties.insert(name, property);

@@ -168,12 +168,27 @@ fn named<T>(all: &BTreeMap<String, T>, names: &[String], option: &str, kind: &st
     Ok(BTreeSet::from_iter(names).into_iter().cloned().collect())
 }
 
-/// Reserves and makes a set of nodes that is to be a part of a projection.
-pub fn node_set(host: &dyn Host, count: usize, nodes: impl Iterator<Item = usize>) -> Result<Part<FixedBitSet>> {
-    let reservation = Reservation::of(host, count / 8)?;
-    let mut set = FixedBitSet::with_capacity(count);
-    set.extend(nodes);
-    Part::new(set, count / 8, reservation)
+/// Returns the memory of a set of names.
+pub fn bytes_of_names<'a>(names: impl IntoIterator<Item = &'a String>) -> usize {
+    const BYTES_OF_AN_ENTRY: usize = 128;
+    names.into_iter().map(|name| BYTES_OF_AN_ENTRY + name.len()).sum()
+}
+
+impl Label {
+    /// Reserves and makes a label of a projection with `count` nodes.
+    pub fn new(
+        host: &dyn Host,
+        count: usize,
+        nodes: impl Iterator<Item = usize>,
+        properties: BTreeSet<String>,
+    ) -> Result<Self> {
+        let bytes = count / 8 + bytes_of_names(&properties);
+        let reservation = Reservation::of(host, bytes)?;
+        let mut set = FixedBitSet::with_capacity(count);
+        set.extend(nodes);
+        let nodes = Part::new(set, bytes, reservation)?;
+        Ok(Label { nodes, properties })
+    }
 }
 
 impl RelationshipType {
@@ -182,7 +197,7 @@ impl RelationshipType {
         properties: Vec<RelationshipProperty>,
         reservation: Reservation,
     ) -> Result<Self> {
-        let bytes = relationships.bytes();
+        let bytes = relationships.bytes() + bytes_of_names(properties.iter().map(|property| &property.name));
         Ok(RelationshipType {
             graph: relationships.adjacency(None),
             relationships: Part::new(relationships, bytes, reservation)?,

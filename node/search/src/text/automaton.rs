@@ -10,6 +10,8 @@ use regex_automata::util::{start, syntax};
 use regex_automata::{Anchored, MatchKind};
 
 const MAX_AUTOMATON_BYTES: usize = 512 << 10;
+/// A class such as `\w` takes kilobytes when it is parsed, before the limit on the automaton applies.
+const MAX_REGEX_BYTES: usize = 4 << 10;
 
 /// Accepts the terms that match a regular expression from their beginning to their end.
 pub(super) struct RegexAutomaton {
@@ -20,6 +22,9 @@ pub(super) struct RegexAutomaton {
 impl RegexAutomaton {
     pub fn new(regex: &str) -> Result<Self, &'static str> {
         const TOO_COMPLEX: &str = "the wildcard or regular expression is too complex";
+        if regex.len() > MAX_REGEX_BYTES {
+            return Err(TOO_COMPLEX);
+        }
         let syntax = syntax::Config::new().dot_matches_new_line(true).nest_limit(32);
         let tree = syntax::parse_with(regex, &syntax).map_err(|_| "the regular expression is not valid")?;
         let nfa_config = thompson::Config::new()

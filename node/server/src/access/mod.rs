@@ -2,6 +2,8 @@
 //!
 //! Nothing is judged while a log is applied: replicas would know different users, and diverge (etcd #11651).
 
+mod audit;
+mod key_requests;
 mod login;
 mod passwords;
 mod privileges;
@@ -13,16 +15,19 @@ use std::borrow::Cow;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use kotoba_gateway::admission::Budget;
 use kotoba_state::meta::{Access, Actions, Catalogue, ClientTls, PasswordHash, Role};
 use kotoba_tls::Identity;
 
+use self::key_requests::KeyRequests;
 pub use self::login::Login;
 use self::passwords::{Passwords, Verdict};
 pub use self::passwords::{as_meant, is_own_hash};
-pub use self::signatures::read_key_set;
+pub use self::privileges::{databases_of_user, roles_that_read};
+pub use self::signatures::{read_fetched_key_set, read_key_set};
 use self::table::{BOOTSTRAP, Call, IMPERSONATION, Need};
 use self::tokens::{Bearer, Token, TokenFault};
-use crate::audit::{ANONYMOUS, Entry, Event};
+use crate::audit::{ANONYMOUS, Event};
 use crate::listen::ConnectionHandle;
 use crate::member::Process;
 
@@ -30,6 +35,8 @@ use crate::member::Process;
 const UNKNOWN: &str = "(unknown)";
 /// The name of a client with the certificate for backups.
 const BACKUP_JOB: &str = "(backup)";
+/// A connection that is one too many stays open so long, so that its client can read why.
+const CLOSE_REFUSED_AFTER: Duration = Duration::from_secs(1);
 const HOW_TO_LOG_IN: &str = "give a user and a password (--user and KOTOBA_PASSWORD), or a certificate (--cert, --key)";
 
 /// Only an admin is told whether a user exists.
@@ -45,7 +52,21 @@ pub enum Refusal {
     Token(TokenFault),
     #[error("the token has expired: log in again with a new one")]
     TokenExpired,
-    #[error("too many logins from this address have failed or are under way: try again in {} s", .0.as_secs() + 1)]
+    #[error(
+        "the token is signed with a key that this cluster does not know yet; the keys are being fetched, so try again"
+    )]
+    UnknownKey,
+    #[error(
+        "the token has no claim {0:?}, so it gives no role: let the issuer add it, or name another claim with --groups-claim"
+    )]
+    NoGroups(String),
+    #[error("none of the token's groups is mapped to a role: an admin maps one with `kotoba issuer set --map`")]
+    NoMappedGroup,
+    #[error("{0} may access no database, and so cannot begin a transaction: log in as another user, or ask an admin")]
+    NoDatabase(String),
+    #[error("this user has its whole share of this member's connections: close some, or raise listen.max_connections")]
+    TooManyConnections,
+    #[error("too many logins of this user from this address have failed or are under way: try again in {} s", .0.as_secs() + 1)]
     Later(Duration),
     #[error(
         "this cluster accepts {0} only over TLS: connect with https:// or neo4j+s://, and trust the cluster's ca.crt (--ca)"
@@ -85,6 +106,9 @@ pub enum Refusal {
 pub struct Authorizer {
     pub process: Arc<Process>,
     passwords: Passwords,
+    key_requests: KeyRequests,
+    /// The connections of users who have logged in.
+    connections: Arc<Budget>,
 }
 
 /// A client as it was admitted for one request.
@@ -98,6 +122,8 @@ pub struct Caller {
     principal: Principal,
     /// The name of the admin who acts as the principal.
     impersonated_by: Option<String>,
+    /// The database that the lines of the audit log name.
+    database: Option<Arc<str>>,
     /// The catalogue by which it was judged.
     judged_by: Weak<Catalogue>,
     /// Every client has these rights too.
@@ -122,10 +148,12 @@ enum Principal {
 }
 
 impl Authorizer {
-    pub fn new(process: Arc<Process>) -> Arc<Self> {
+    pub fn new(process: Arc<Process>, max_connections: usize) -> Arc<Self> {
         Arc::new(Authorizer {
             process,
             passwords: Passwords::default(),
+            key_requests: KeyRequests::default(),
+            connections: Budget::of_places("connections", max_connections),
         })
     }
 
@@ -190,6 +218,7 @@ impl Authorizer {
             bearer: None,
             principal: Principal::Anonymous,
             impersonated_by: None,
+            database: None,
             judged_by: catalogue.as_ref().map(Arc::downgrade).unwrap_or_default(),
             anonymous: access
                 .anonymous
@@ -209,6 +238,9 @@ impl Authorizer {
             }
             Ok(principal) => {
                 caller.principal = principal;
+                caller
+                    .count_connection()
+                    .map_err(|refusal| caller.refuse(call, refusal))?;
                 Ok(caller)
             }
             Err(refusal) => Err(caller.refuse(call, refusal)),
@@ -240,8 +272,29 @@ impl Caller {
         }
     }
 
+    /// Keeps one user from taking all connections of the member.
+    fn count_connection(&self) -> Result<(), Refusal> {
+        if !matches!(self.principal, Principal::User { .. } | Principal::Subject(_)) {
+            return Ok(());
+        }
+        let client = self.client(self.connection.id);
+        if self.connection.count_for_user(client, &self.authorizer.connections) {
+            return Ok(());
+        }
+        self.connection.close_after(CLOSE_REFUSED_AFTER);
+        Err(Refusal::TooManyConnections)
+    }
+
     fn by_token(&mut self, access: &Access, token: &Token, call: Call) -> Result<Principal, Refusal> {
-        let bearer = token.verify(&access.issuers).map_err(Refusal::Token)?;
+        let bearer = token.verify(&access.issuers).map_err(|fault| {
+            let unknown_key = token.unknown_key(&access.issuers);
+            let requests = &self.authorizer.key_requests;
+            if unknown_key.is_some_and(|key| requests.request(&self.authorizer.process, key)) {
+                Refusal::UnknownKey
+            } else {
+                Refusal::Token(fault)
+            }
+        })?;
         let issuer = access.issuers.get(&bearer.issuer);
         let bound = issuer.and_then(|issuer| {
             access
@@ -304,7 +357,7 @@ impl Caller {
         let (passwords, stored) = (&self.authorizer.passwords, user.map_or(&none, |user| &user.password));
         let digest = passwords.digest(name, password, stored);
         if !self.connection.has_login(digest) {
-            match Box::pin(passwords.verify(self.connection.remote, digest, password, stored)).await {
+            match Box::pin(passwords.verify(self.connection.remote, name, digest, password, stored)).await {
                 Verdict::Right => self.note_login(digest, call),
                 Verdict::Wrong => return Err(Refusal::WrongPassword),
                 Verdict::Later(after) => return Err(Refusal::Later(after)),
@@ -371,8 +424,12 @@ impl Caller {
     /// Checks the rights for a call, and writes only a refusal to the audit log.
     pub fn require(&self, call: Call) -> Result<(), Refusal> {
         if !self.may(call.need) {
-            let refusal = match self.principal {
+            let refusal = match &self.principal {
                 Principal::Anonymous if self.anonymous == Role::None => Refusal::NoLogin,
+                Principal::Subject(bearer) if self.lacks_mapped_group(bearer) => {
+                    let missing = bearer.missing_groups_claim.clone();
+                    missing.map_or(Refusal::NoMappedGroup, Refusal::NoGroups)
+                }
                 _ => Refusal::Role {
                     user: self.name().to_owned(),
                     call: call.path.rsplit('/').next().unwrap_or_default(),
@@ -382,6 +439,17 @@ impl Caller {
             return Err(self.refuse(call, refusal));
         }
         Ok(())
+    }
+
+    /// Groups do not explain a refusal if the issuer maps none, as with the service accounts of Kubernetes.
+    fn lacks_mapped_group(&self, bearer: &Bearer) -> bool {
+        let catalogue = self.authorizer.catalogue();
+        let issuer = catalogue
+            .as_ref()
+            .and_then(|catalogue| catalogue.access.issuers.get(&bearer.issuer));
+        issuer.is_some_and(|issuer| {
+            !issuer.roles_of_groups.is_empty() && issuer.roles_of(&bearer.groups).next().is_none()
+        })
     }
 
     pub fn check(&self, call: Call) -> Result<(), Refusal> {
@@ -463,39 +531,5 @@ impl Caller {
                 return;
             }
         }
-    }
-
-    pub fn audit_change(&self, call: &'static str, detail: &str) {
-        self.audit(Event::Change, call, detail);
-    }
-
-    fn refuse(&self, call: Call, refusal: Refusal) -> Refusal {
-        if refusal != Refusal::Starting {
-            self.audit(Event::Refusal, call.path, &refusal.to_string());
-        }
-        refusal
-    }
-
-    fn audit(&self, audit: Event, call: &'static str, detail: &str) {
-        let is_asked_for = self.authorizer.process.config.security.audit_file.is_some();
-        if self.anonymous == Role::Admin && audit != Event::Change && !is_asked_for {
-            return;
-        }
-        let by = match (&self.login, &self.principal) {
-            (Login::Password(_), _) if self.anonymous != Role::Admin => "password",
-            (Login::Token(_), _) if self.anonymous != Role::Admin => "token",
-            (_, Principal::Anonymous) => "nothing",
-            _ => "certificate",
-        };
-        let (user, from) = (self.name(), self.connection.remote);
-        self.authorizer.process.audit.write(Entry {
-            audit,
-            user,
-            impersonated_by: self.impersonated_by.as_deref(),
-            by,
-            from,
-            call,
-            detail,
-        });
     }
 }

@@ -1,6 +1,6 @@
-//! Hashes and verifies passwords, and makes an address wait behind each that was wrong.
+//! Hashes and verifies passwords. After a wrong one, the next login of that user from that address has to wait.
 //!
-//! The wait is the address's and never the user's, or any client could lock any user out.
+//! A wait for the user alone would let any client lock any user out. A wait for the address alone would do that behind a proxy.
 
 use std::collections::{HashMap, VecDeque};
 use std::net::IpAddr;
@@ -17,17 +17,19 @@ use tokio::time::{Instant, sleep_until, timeout};
 const HASHES_AT_ONCE: usize = 2;
 const FIRST_PENALTY: Duration = Duration::from_secs(1);
 const LAST_PENALTY: Duration = Duration::from_secs(30);
-/// Behind its last penalty an address begins anew.
+/// The penalties begin again so long after the last one.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(300);
 /// A login that would wait longer for the end of a penalty is refused.
 const LONGEST_WAIT: Duration = Duration::from_secs(2);
 /// For its turn at its address, and again for a processor.
 const TURN_WITHIN: Duration = Duration::from_secs(5);
-/// Further addresses share one penalty.
-const MAX_ADDRESSES: usize = 4_096;
+/// Beyond this number, the shortest penalty is forgotten.
+const MAX_PENALTIES: usize = 4_096;
+/// The addresses are spread over so many turns. One address hashes one password at a time, and leaves a processor to others.
+const ADDRESS_TURNS: usize = 64;
 /// More than there can be users.
 const MAX_REMEMBERED: usize = 2_048;
-/// The number of wrong logins that are remembered for each address.
+/// The number of wrong logins that are remembered with each penalty.
 const MAX_WRONG: usize = 128;
 /// For a user that has none, so that the time of an answer does not tell whether a user exists.
 const NO_HASH: &str =
@@ -46,7 +48,9 @@ pub struct Passwords {
     key: [u8; 32],
     /// Digests of logins that were right.
     remembered: Mutex<std::collections::HashSet<Hash>>,
-    addresses: Mutex<HashMap<Option<IpAddr>, Arc<tokio::sync::Mutex<Penalty>>>>,
+    /// The keys are digests of an address and a name. A name that is no user's is treated like any other.
+    penalties: Mutex<HashMap<Hash, Arc<tokio::sync::Mutex<Penalty>>>>,
+    address_turns: [tokio::sync::Mutex<()>; ADDRESS_TURNS],
     processors: Arc<Semaphore>,
 }
 
@@ -64,7 +68,8 @@ impl Default for Passwords {
         Passwords {
             key: rand::random(),
             remembered: Mutex::default(),
-            addresses: Mutex::default(),
+            penalties: Mutex::default(),
+            address_turns: std::array::from_fn(|_| tokio::sync::Mutex::default()),
             processors: Arc::new(Semaphore::new(HASHES_AT_ONCE)),
         }
     }
@@ -87,8 +92,15 @@ impl Passwords {
         Some(PasswordHash(hashed.await?.ok()?.to_string()))
     }
 
-    pub async fn verify(&self, from: IpAddr, digest: Hash, password: &str, stored: &PasswordHash) -> Verdict {
-        let Ok(mut penalty) = timeout(TURN_WITHIN, self.penalty_of(from).lock_owned()).await else {
+    pub async fn verify(
+        &self,
+        from: IpAddr,
+        user: &str,
+        digest: Hash,
+        password: &str,
+        stored: &PasswordHash,
+    ) -> Verdict {
+        let Ok(mut penalty) = timeout(TURN_WITHIN, self.penalty_of(from, user).lock_owned()).await else {
             return Verdict::Later(TURN_WITHIN);
         };
         if penalty.wrong.contains(&digest) {
@@ -103,9 +115,14 @@ impl Passwords {
         if lock(&self.remembered).contains(&digest) {
             return Verdict::Right;
         }
+        let of_address = self.digest("", &from.to_string(), &PasswordHash::default());
+        let turn = &self.address_turns[usize::from(of_address.as_bytes()[0]) % ADDRESS_TURNS];
         // Charged first: a remembered password is answered at once, so a client could guess by hanging up.
         let before = (penalty.length, penalty.until);
         penalty.raise();
+        let Ok(_turn) = timeout(TURN_WITHIN, turn.lock()).await else {
+            return Verdict::Later(penalty.length);
+        };
         match self.matches(password, stored).await {
             Some(false) => {
                 (penalty.length, penalty.until) = before;
@@ -148,24 +165,32 @@ impl Passwords {
         remembered.insert(digest);
     }
 
-    fn penalty_of(&self, from: IpAddr) -> Arc<tokio::sync::Mutex<Penalty>> {
-        let mut addresses = lock(&self.addresses);
-        let has_room =
-            |addresses: &HashMap<_, _>| addresses.len() < MAX_ADDRESSES || addresses.contains_key(&Some(from));
-        if !has_room(&addresses) {
-            let is_idle = |penalty: &Arc<tokio::sync::Mutex<Penalty>>| {
-                Arc::strong_count(penalty) == 1 && penalty.try_lock().is_ok_and(|penalty| penalty.is_forgotten())
-            };
-            addresses.retain(|_, penalty| !is_idle(penalty));
+    fn penalty_of(&self, from: IpAddr, user: &str) -> Arc<tokio::sync::Mutex<Penalty>> {
+        let key = self.digest(user, &from.to_string(), &PasswordHash::default());
+        let mut penalties = lock(&self.penalties);
+        if penalties.len() >= MAX_PENALTIES && !penalties.contains_key(&key) {
+            // Those that are in use stay. The number of connections bounds them.
+            let idle = penalties.iter().filter(|(_, penalty)| Arc::strong_count(penalty) == 1);
+            let lengths = idle.filter_map(|(key, penalty)| Some((penalty.try_lock().ok()?.present_length(), *key)));
+            if let Some((_, shortest)) = lengths.min_by_key(|(length, _)| *length) {
+                penalties.remove(&shortest);
+            }
         }
-        let key = has_room(&addresses).then_some(from);
-        addresses.entry(key).or_default().clone()
+        penalties.entry(key).or_default().clone()
     }
 }
 
 impl Penalty {
     fn is_forgotten(&self) -> bool {
         self.until.is_none_or(|until| until + FORGOTTEN_AFTER < Instant::now())
+    }
+
+    fn present_length(&self) -> Duration {
+        if self.is_forgotten() {
+            Duration::ZERO
+        } else {
+            self.length
+        }
     }
 
     fn note_wrong(&mut self, digest: Hash) {
@@ -205,7 +230,7 @@ mod tests {
 
     async fn attempt(passwords: &Passwords, from: u32, password: &str, stored: &PasswordHash) -> Verdict {
         let (from, digest) = (IpAddr::V4(from.into()), passwords.digest("ada", password, stored));
-        passwords.verify(from, digest, password, stored).await
+        passwords.verify(from, "ada", digest, password, stored).await
     }
 
     #[tokio::test(start_paused = true)]
@@ -243,14 +268,32 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn the_table_of_addresses_is_bounded() {
+    async fn wrong_passwords_of_one_user_do_not_delay_another_at_the_same_address() {
         let passwords = Passwords::default();
-        for address in 0..MAX_ADDRESSES as u32 + 10 {
-            passwords.penalty_of(IpAddr::V4(address.into())).lock().await.raise();
+        let stored = passwords.hash("right").await.unwrap();
+        for guess in ["a", "b", "c"] {
+            assert_eq!(attempt(&passwords, 1, guess, &stored).await, Verdict::Wrong);
         }
-        assert_eq!(lock(&passwords.addresses).len(), MAX_ADDRESSES + 1);
-        tokio::time::sleep(2 * FORGOTTEN_AFTER).await;
-        passwords.penalty_of(IpAddr::V4(u32::MAX.into()));
-        assert_eq!(lock(&passwords.addresses).len(), 1);
+        let began = Instant::now();
+        let digest = passwords.digest("bob", "right", &stored);
+        let verdict = passwords.verify(IpAddr::V4(1.into()), "bob", digest, "right", &stored);
+        assert_eq!((verdict.await, began.elapsed().as_secs()), (Verdict::Right, 0));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_table_of_penalties_is_bounded_and_keeps_the_long_ones() {
+        let passwords = Passwords::default();
+        let address = IpAddr::V4(1.into());
+        for _ in 0..3 {
+            passwords.penalty_of(address, "ada").lock().await.raise();
+        }
+        for name in 0..MAX_PENALTIES + 10 {
+            passwords.penalty_of(address, &name.to_string()).lock().await.raise();
+        }
+        assert_eq!(lock(&passwords.penalties).len(), MAX_PENALTIES);
+        assert_eq!(
+            passwords.penalty_of(address, "ada").lock().await.length,
+            4 * FIRST_PENALTY
+        );
     }
 }

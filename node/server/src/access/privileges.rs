@@ -5,10 +5,11 @@
 
 use std::collections::BTreeSet;
 
+use kotoba_gateway::admission::Client;
 use kotoba_graph::limits::shortened;
-use kotoba_state::meta::{Actions, DEFAULT_DATABASE, Privileges, Role};
+use kotoba_state::meta::{ALL_DATABASES, Actions, Catalogue, DEFAULT_DATABASE, Privileges, Role};
 
-use super::table::{ISSUER_OF_OTHERS, PRIVILEGE};
+use super::table::{ISSUER_OF_OTHERS, Need, PRIVILEGE};
 use super::{BACKUP_JOB, Caller, Principal, Refusal};
 
 impl Caller {
@@ -49,7 +50,7 @@ impl Caller {
             return Ok(());
         };
         let (user, database) = (self.name().to_owned(), shortened(database));
-        Err(self.refuse(
+        Err(self.clone().about(&database).refuse(
             PRIVILEGE,
             Refusal::Privilege {
                 user,
@@ -57,6 +58,47 @@ impl Caller {
                 database,
             },
         ))
+    }
+
+    /// Refuses a caller who may access no database.
+    pub fn require_some_database(&self) -> Result<(), Refusal> {
+        let catalogue = self.authorizer.catalogue().ok_or(Refusal::Starting)?;
+        if names_of_databases(&catalogue).any(|name| self.actions_in(name).contains(Actions::ACCESS)) {
+            return Ok(());
+        }
+        Err(self.refuse(PRIVILEGE, Refusal::NoDatabase(self.name().to_owned())))
+    }
+
+    /// Refuses a caller who is denied one of the databases. Backups and batches of changes read all of them together.
+    pub fn require_all_databases(&self) -> Result<(), Refusal> {
+        let catalogue = self.authorizer.catalogue().ok_or(Refusal::Starting)?;
+        names_of_databases(&catalogue).try_for_each(|name| self.require_in(name, Actions::READING))
+    }
+
+    /// Returns the client of a connection with the share of this caller.
+    pub fn client(&self, connection: u64) -> Client {
+        let client = Client::of_connection(connection);
+        match &self.principal {
+            Principal::Anonymous => client,
+            _ => client.as_user(self.name(), self.may(Need::Admin)),
+        }
+    }
+
+    /// Does the same as [`Caller::client`], and adds the share of a database if the caller may access it.
+    pub fn client_in(&self, connection: u64, database: &str) -> Client {
+        let client = self.client(connection);
+        let catalogue = self.authorizer.catalogue();
+        let has_others = catalogue.is_some_and(|catalogue| !catalogue.databases.rows.is_empty());
+        if has_others && self.actions_in(database).contains(Actions::ACCESS) {
+            client.in_database(database)
+        } else {
+            client
+        }
+    }
+
+    /// Returns the database that the present call is about.
+    pub fn database(&self) -> &str {
+        self.database.as_deref().unwrap_or_default()
     }
 
     /// Returns whether the caller has the certificate of this issuer.
@@ -130,4 +172,45 @@ impl Caller {
             home: profile.and_then(|profile| profile.home.clone()),
         })
     }
+}
+
+fn names_of_databases(catalogue: &Catalogue) -> impl Iterator<Item = &str> {
+    let others = catalogue.databases.existing().map(|(_, row)| row.name.as_str());
+    [DEFAULT_DATABASE].into_iter().chain(others)
+}
+
+/// Returns the databases in which a user's own roles allow some actions. The result is `*` if that holds for all, also for later ones.
+pub fn databases_of_user(catalogue: &Catalogue, user: &str, needed: Actions) -> Vec<String> {
+    let access = &catalogue.access;
+    let role = access.users.get(user).map_or(Role::None, |user| user.role);
+    let is_allowed = |database: &&str| {
+        let of_roles = access.roles.privileges_in(access.roles.granted_to(user), database);
+        let actions = role.actions_in(database) | of_roles.granted;
+        actions.without(of_roles.denied).contains(needed)
+    };
+    if is_allowed(&ALL_DATABASES) && names_of_databases(catalogue).all(|name| is_allowed(&name)) {
+        return vec![ALL_DATABASES.to_owned()];
+    }
+    let allowed = names_of_databases(catalogue).filter(is_allowed);
+    allowed.map(str::to_owned).collect()
+}
+
+/// Returns the roles that let a user or a group read a database. A role that nobody has is left out.
+pub fn roles_that_read(catalogue: &Catalogue, database: &str) -> Vec<String> {
+    let access = &catalogue.access;
+    let of_users = access.roles.profiles.values().flat_map(|profile| &profile.roles);
+    let of_groups = access
+        .issuers
+        .values()
+        .flat_map(|issuer| issuer.roles_of_groups.values().flatten());
+    let reads = |role: &&String| {
+        let privileges = access.roles.privileges_in([*role].into_iter(), database);
+        privileges.granted.without(privileges.denied).contains(Actions::READING)
+    };
+    let basic = access.users.values().map(|user| user.role).chain(access.anonymous);
+    let basic = basic.filter(|role| role.actions_in(database).contains(Actions::READING));
+    let granted = of_users.chain(of_groups).filter(reads).cloned();
+    Vec::from_iter(BTreeSet::from_iter(
+        granted.chain(basic.map(|role| role.name().to_owned())),
+    ))
 }

@@ -43,14 +43,20 @@ const fn quiet(path: &'static str, need: Need) -> Call {
     Call { path, need, audited }
 }
 
+/// The session writes the lines of this call, because only it knows the statement.
+const fn by_session(path: &'static str, need: Need) -> Call {
+    let audited = None;
+    Call { path, need, audited }
+}
+
 /// The one call beside those of status that a process takes from an anonymous admin before it has the catalogue.
 pub const BOOTSTRAP: Call = call("/kotoba.v1.AdminService/Bootstrap", Need::Admin);
 /// A login, and routing.
 pub const BOLT: Call = call("Bolt", Need::Status);
 /// Over Bolt. The other protocols have asked as much for their call.
-pub const STATEMENT: Call = call("Cypher", Need::Read);
+pub const STATEMENT: Call = by_session("Cypher", Need::Read);
 /// Over any protocol, where the plan writes or changes the schema.
-pub const WRITING_STATEMENT: Call = call("Cypher that writes", Need::Write);
+pub const WRITING_STATEMENT: Call = by_session("Cypher that writes", Need::Write);
 
 /// These write their own lines in the audit log, which name the change.
 pub const USER_COMMAND: Call = quiet("Cypher about users", Need::Admin);
@@ -65,7 +71,7 @@ pub const ISSUER_OF_OTHERS: Call = quiet("SetIssuerKeys for another issuer", Nee
 
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 86] = [
+pub const GRPC: [Call; 90] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -95,9 +101,9 @@ pub const GRPC: [Call; 86] = [
     call("/kotoba.v1.ChangeService/Promote", Need::Admin),
     quiet("/kotoba.v1.ReplayService/ApplyChanges", Need::Backup),
     call("/kotoba.v1.DatabaseService/GetDatabase", Need::Read),
-    call("/kotoba.v1.DatabaseService/BeginDatabaseRestore", Need::Admin),
+    quiet("/kotoba.v1.DatabaseService/BeginDatabaseRestore", Need::Admin),
     quiet("/kotoba.v1.DatabaseService/RestoreRecords", Need::Admin),
-    call("/kotoba.v1.DatabaseService/FinishDatabaseRestore", Need::Admin),
+    quiet("/kotoba.v1.DatabaseService/FinishDatabaseRestore", Need::Admin),
     quiet("/kotoba.v1.AccessService/ListUsers", Need::Admin),
     call("/kotoba.v1.AccessService/ExportUsers", Need::Admin),
     // These write their own lines, which name the change.
@@ -106,12 +112,16 @@ pub const GRPC: [Call; 86] = [
     quiet("/kotoba.v1.AccessService/RemoveUser", Need::Admin),
     quiet("/kotoba.v1.AccessService/SetPolicy", Need::Admin),
     quiet("/kotoba.v1.IssuerService/SetIssuer", Need::Admin),
+    quiet("/kotoba.v1.IssuerService/SetIssuerWithOptions", Need::Admin),
+    quiet("/kotoba.v1.IssuerService/AwaitKeyRequest", Need::IssuerKeys),
     quiet("/kotoba.v1.IssuerService/SetIssuerKeys", Need::IssuerKeys),
     quiet("/kotoba.v1.IssuerService/RemoveIssuer", Need::Admin),
     quiet("/kotoba.v1.IssuerService/ListIssuers", Need::IssuerKeys),
     quiet("/kotoba.v1.ResourceService/ListResources", Need::Admin),
     quiet("/kotoba.v1.ResourceService/CreateDatabase", Need::Admin),
+    quiet("/kotoba.v1.ResourceService/CopyDatabase", Need::Admin),
     quiet("/kotoba.v1.ResourceService/NoteDatabase", Need::Admin),
+    quiet("/kotoba.v1.ResourceService/SetDatabaseLimits", Need::Admin),
     quiet("/kotoba.v1.ResourceService/DropDatabase", Need::Admin),
     quiet("/kotoba.v1.ResourceService/SetManagedUser", Need::Admin),
     quiet("/kotoba.v1.ResourceService/RemoveManagedUser", Need::Admin),

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use jsonwebtoken::Validation;
 use jsonwebtoken::errors::ErrorKind;
+use jsonwebtoken::{Algorithm, Validation};
 use kotoba_state::meta::{Claims, Issuer, SigningKey};
 use serde_json::Value;
 
+use super::key_requests::UnknownKey;
 use super::signatures::for_decoding;
 
 const MAX_TOKEN_BYTES: usize = 32 << 10;
@@ -19,7 +20,7 @@ const LEEWAY_S: u64 = 60;
 /// Each reason is shown to the client, so none says more than the client's own token does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TokenFault {
-    #[error("it is not a JSON Web Token that is signed with RS256 or ES256")]
+    #[error("it is not a JSON Web Token of at most 32 KiB that is signed with a supported algorithm")]
     Malformed,
     #[error("no key of a known issuer has signed it: see `kotoba issuer list`")]
     Signature,
@@ -27,6 +28,10 @@ pub enum TokenFault {
     Audience,
     #[error("it is not valid yet, or lacks one of the claims iss, sub, aud and exp")]
     Claims,
+    #[error(
+        "it lacks the claim that names its user, or that claim is no text of 1 to 255 bytes: see `kotoba issuer list`"
+    )]
+    UserClaim,
 }
 
 /// It has no `Debug`.
@@ -44,15 +49,21 @@ pub struct Bearer {
     /// The name in logs and in lists of transactions. No user of the catalogue has a colon.
     pub name: String,
     pub groups: Vec<String>,
+    /// The name of the claim for the groups, if the token lacks it.
+    pub missing_groups_claim: Option<String>,
     expires_s: u64,
     /// The token stays valid while its issuer has these.
-    verified_by: (Claims, SigningKey),
+    verified_by: (Claims, Option<String>, SigningKey),
 }
 
 impl Token {
     pub fn new(text: &str) -> Self {
+        let text = text.trim();
+        // Neo4j's manual of the Query API tells clients to encode the token. The dots of a plain one are not base64.
+        let decoded = data_encoding::BASE64.decode(text.as_bytes()).ok();
+        let decoded = decoded.and_then(|bytes| String::from_utf8(bytes).ok());
         Token {
-            text: text.trim().to_owned(),
+            text: decoded.as_deref().unwrap_or(text).trim().to_owned(),
             verified: Mutex::default(),
         }
     }
@@ -61,13 +72,34 @@ impl Token {
     pub fn verify(&self, issuers: &BTreeMap<String, Issuer>) -> Result<Arc<Bearer>, TokenFault> {
         let mut verified = self.verified.lock().unwrap_or_else(PoisonError::into_inner);
         let is_still_valid = |bearer: &Arc<Bearer>| {
-            let ((claims, key), issuer) = (&bearer.verified_by, issuers.get(&bearer.issuer));
-            issuer.is_some_and(|issuer| issuer.claims == *claims && issuer.keys.all.contains(key))
+            let ((claims, user_claim, key), issuer) = (&bearer.verified_by, issuers.get(&bearer.issuer));
+            issuer.is_some_and(|issuer| {
+                issuer.claims == *claims && issuer.options.user_claim == *user_claim && issuer.keys.all.contains(key)
+            })
         };
         match verified.clone().filter(is_still_valid) {
             Some(bearer) => Ok(bearer),
             None => Ok(verified.insert(Arc::new(self.decode(issuers)?)).clone()),
         }
+    }
+
+    /// Returns the key of a token that was never valid, if its issuer's keys are fetched and lack that one.
+    pub fn unknown_key(&self, issuers: &BTreeMap<String, Issuer>) -> Option<UnknownKey> {
+        let was_valid = self.verified.lock().unwrap_or_else(PoisonError::into_inner).is_some();
+        if was_valid || self.text.len() > MAX_TOKEN_BYTES {
+            return None;
+        }
+        let unverified = jsonwebtoken::dangerous::insecure_decode::<Value>(&self.text).ok()?;
+        let id = unverified.header.kid?;
+        let (name, _) = issuers.iter().find(|(_, issuer)| {
+            unverified.claims["iss"] == *issuer.claims.url
+                && issuer.keys.fetched_ms.is_some()
+                && issuer.keys.all.iter().all(|key| key.id.as_ref() != Some(&id))
+        })?;
+        Some(UnknownKey {
+            issuer: name.clone(),
+            id: blake3::hash(id.as_bytes()),
+        })
     }
 
     fn decode(&self, issuers: &BTreeMap<String, Issuer>) -> Result<Bearer, TokenFault> {
@@ -86,7 +118,7 @@ impl Token {
                 key.id.is_none() || unverified.header.kid.is_none() || key.id == unverified.header.kid
             };
             for key in issuer.keys.all.iter().filter(may_fit) {
-                match self.decode_with(name, &issuer.claims, key) {
+                match self.decode_with(name, issuer, key, unverified.header.alg) {
                     Ok(bearer) => return Ok(bearer),
                     Err(TokenFault::Signature) => {}
                     Err(other) => fault = other,
@@ -96,8 +128,15 @@ impl Token {
         Err(fault)
     }
 
-    fn decode_with(&self, issuer: &str, expected: &Claims, key: &SigningKey) -> Result<Bearer, TokenFault> {
-        let (algorithm, decoding_key) = for_decoding(key);
+    fn decode_with(
+        &self,
+        name: &str,
+        issuer: &Issuer,
+        key: &SigningKey,
+        algorithm: Algorithm,
+    ) -> Result<Bearer, TokenFault> {
+        let expected = &issuer.claims;
+        let decoding_key = for_decoding(key, algorithm).ok_or(TokenFault::Signature)?;
         let mut validation = Validation::new(algorithm);
         validation.set_required_spec_claims(&["iss", "sub", "aud", "exp"]);
         validation.set_issuer(&[&expected.url]);
@@ -109,14 +148,23 @@ impl Token {
         let claims = decoded.map_err(|error| fault_of(error.kind()))?.claims;
         let is_name =
             |text: &&str| (1..=MAX_SUBJECT_BYTES).contains(&text.len()) && !text.chars().any(char::is_control);
-        let subject = claims["sub"].as_str().filter(is_name).ok_or(TokenFault::Claims)?;
+        let user_claim = &issuer.options.user_claim;
+        let subject = match user_claim {
+            None => claims["sub"].as_str().filter(is_name).ok_or(TokenFault::Claims)?,
+            Some(claim) => {
+                let user = claim_in(&claims, claim).and_then(Value::as_str);
+                user.filter(is_name).ok_or(TokenFault::UserClaim)?
+            }
+        };
+        let groups = groups_in(&claims, &expected.groups);
         Ok(Bearer {
-            issuer: issuer.to_owned(),
+            issuer: name.to_owned(),
             subject: subject.to_owned(),
-            name: format!("{issuer}:{subject}"),
-            groups: groups_in(&claims, &expected.groups),
+            name: format!("{name}:{subject}"),
+            missing_groups_claim: groups.is_none().then(|| expected.groups.clone()),
+            groups: groups.unwrap_or_default(),
             expires_s: claims["exp"].as_f64().ok_or(TokenFault::Claims)? as u64,
-            verified_by: (expected.clone(), key.clone()),
+            verified_by: (expected.clone(), user_claim.clone(), key.clone()),
         })
     }
 }
@@ -137,12 +185,43 @@ fn fault_of(error: &ErrorKind) -> TokenFault {
     }
 }
 
-/// If no claim has the whole name, its dots lead into nested objects.
-fn groups_in(claims: &Value, name: &str) -> Vec<String> {
-    let nested = || name.split('.').fold(claims, |object, part| &object[part]);
-    let groups = match claims.get(name).unwrap_or_else(nested) {
-        Value::Array(groups) => groups.as_slice(),
-        single => std::slice::from_ref(single),
-    };
-    groups.iter().filter_map(Value::as_str).map(str::to_owned).collect()
+/// A dot in the path is either part of a name, or leads into a nested object. The whole name is tried first.
+fn claim_in<'a>(object: &'a Value, path: &str) -> Option<&'a Value> {
+    let nested = |(at, _)| claim_in(object.get(&path[..at])?, &path[at + 1..]);
+    object.get(path).or_else(|| path.match_indices('.').find_map(nested))
+}
+
+/// Returns none if the token lacks the claim. OAuth separates the scopes by blanks.
+fn groups_in(claims: &Value, name: &str) -> Option<Vec<String>> {
+    Some(match claim_in(claims, name)? {
+        Value::Array(groups) => groups.iter().filter_map(Value::as_str).map(str::to_owned).collect(),
+        Value::String(scopes) if ["scope", "scp"].contains(&name) => {
+            // A mapping of an earlier release may name the whole text.
+            let whole = scopes.contains(' ').then_some(scopes.as_str());
+            scopes.split(' ').chain(whole).map(str::to_owned).collect()
+        }
+        single => Vec::from_iter(single.as_str().map(str::to_owned)),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn groups_are_found_under_names_with_dots_and_in_scopes() {
+        let claims = json!({
+            "kubernetes.io": {"namespace": "shop", "a.b": {"c": ["x", "y"]}},
+            "scope": "read write",
+            "team": "data science",
+        });
+        let groups = |name| groups_in(&claims, name).map(|groups| groups.join("|"));
+        assert_eq!(groups("kubernetes.io.namespace").unwrap(), "shop");
+        assert_eq!(groups("kubernetes.io.a.b.c").unwrap(), "x|y");
+        assert_eq!(groups("scope").unwrap(), "read|write|read write");
+        assert_eq!(groups("team").unwrap(), "data science");
+        assert_eq!(groups("kubernetes.io.pod"), None);
+    }
 }

@@ -7,6 +7,7 @@ use std::task::Waker;
 use std::time::{Duration, Instant};
 
 use futures::task::AtomicWaker;
+use kotoba_gateway::admission::{Budget, Client, Grant};
 use kotoba_tls::Chain;
 use tokio::sync::OwnedSemaphorePermit;
 
@@ -22,6 +23,8 @@ pub struct ConnectionHandle {
     login: Mutex<Option<blake3::Hash>>,
     /// Counts it while it is open.
     permit: Mutex<Option<OwnedSemaphorePermit>>,
+    /// Counts it for the user who has last logged in on it.
+    place_of_user: Mutex<Option<Grant>>,
     opened: Instant,
     /// From then until bytes last came in.
     active_us: AtomicU64,
@@ -39,6 +42,7 @@ impl ConnectionHandle {
             tls: OnceLock::new(),
             login: Mutex::default(),
             permit: Mutex::new(Some(permit)),
+            place_of_user: Mutex::default(),
             opened: Instant::now(),
             active_us: AtomicU64::new(0),
             is_kept: AtomicBool::new(false),
@@ -72,6 +76,16 @@ impl ConnectionHandle {
 
     pub fn note_login(&self, digest: blake3::Hash) {
         *self.login.lock().unwrap_or_else(PoisonError::into_inner) = Some(digest);
+    }
+
+    /// Returns false if the user's share of the connections has no room for this one.
+    pub fn count_for_user(&self, client: Client, connections: &Arc<Budget>) -> bool {
+        let mut place = self.place_of_user.lock().unwrap_or_else(PoisonError::into_inner);
+        place.take_if(|grant| grant.client() != client);
+        if place.is_none() {
+            *place = connections.try_take(client, 1);
+        }
+        place.is_some()
     }
 
     /// From now on it makes way for no other connection. True the first time.

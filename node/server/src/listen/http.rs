@@ -30,7 +30,8 @@ use crate::listen::Connection;
 /// A probe sends its few lines at once; also between two requests of one connection no client is waited for longer.
 pub(crate) const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
 /// Of a request's first line and headers. Where a route reads no body, a connection whose request has one is closed with the answer.
-const MAX_HEADER_BYTES: usize = 16 << 10;
+/// This has room for the largest token in base64.
+const MAX_HEADER_BYTES: usize = 48 << 10;
 const MAX_HEADERS: usize = 64;
 /// It then takes no more requests. A client that reads its last answer by the byte is let go after twice that.
 const MAX_CONNECTION_AGE: Duration = Duration::from_secs(10 * 60);

@@ -52,8 +52,8 @@ const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(10);
 const PEER_STREAM_WINDOW: u32 = 4 << 20;
 const PEER_CONNECTION_WINDOW: u32 = 16 << 20;
 const MAX_FRAME_BYTES: u32 = 16 << 10;
-/// Headers of a call: ours are a few hundred bytes.
-const MAX_HEADER_BYTES: u32 = 16 << 10;
+/// The headers of a call are a few hundred bytes, and a token of up to 32 KiB.
+const MAX_HEADER_BYTES: u32 = 40 << 10;
 /// A client that drops many calls at once is in order; one that does nothing else is not (CVE-2023-44487).
 const MAX_PENDING_RESETS: usize = 128;
 /// Resets that this side had to send for what the other did.

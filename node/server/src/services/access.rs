@@ -11,7 +11,7 @@ use kotoba_proto::v1::{
     SetUserRequest, SetUserResponse,
 };
 use kotoba_state::meta::{
-    AccessChange, ClientTls, Command, LEVEL_OF_ACCESS, LEVEL_OF_DATABASES, LEVEL_OF_IMPORTED_USERS, MAX_USERS,
+    AccessChange, Actions, ClientTls, Command, LEVEL_OF_ACCESS, LEVEL_OF_DATABASES, LEVEL_OF_IMPORTED_USERS, MAX_USERS,
     PasswordHash, Role, RoleChange, Roles, User, check_user_name,
 };
 use tonic::codegen::http::Extensions;
@@ -20,6 +20,7 @@ use tonic::{Request, Response, Status};
 use super::authorized::{caller_of, refusal_status};
 use super::client::{Answer, ClientEndpoint};
 use super::leaving;
+use crate::access::databases_of_user;
 use crate::access::table::Call;
 use crate::access::{Caller, Refusal, as_meant, is_own_hash};
 use crate::member::role_message;
@@ -39,7 +40,21 @@ impl AccessService for ClientEndpoint {
             has_password: user.password != PasswordHash::default(),
             source: user.source.clone(),
         });
-        Ok(Response::new(ListUsersResponse { users: users.collect() }))
+        let rights = catalogue.access.users.keys().map(|name| {
+            let profile = catalogue.access.roles.profiles.get(name).cloned().unwrap_or_default();
+            let rights = v1::UserRights {
+                granted_roles: profile.roles.into_iter().collect(),
+                is_suspended: profile.is_suspended,
+                home: profile.home,
+                reads: databases_of_user(&catalogue, name, Actions::READING),
+                writes: databases_of_user(&catalogue, name, Actions::WRITING),
+            };
+            (name.clone(), rights)
+        });
+        Ok(Response::new(ListUsersResponse {
+            users: users.collect(),
+            rights: rights.collect(),
+        }))
     }
 
     async fn set_user(&self, request: Request<SetUserRequest>) -> Answer<SetUserResponse> {

@@ -8,7 +8,7 @@ use std::task::{Context, Poll};
 use bytes::{Bytes, BytesMut};
 use futures::future::BoxFuture;
 use http_body_util::{BodyExt, Full};
-use kotoba_gateway::admission::{Admission, Budget, Busy, ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
+use kotoba_gateway::admission::{Admission, Budget, Busy, Client, Grant, UNCOUNTED_BYTES, on_own_thread};
 use kotoba_proto::MAX_MESSAGE_BYTES;
 use kotoba_proto::calls::Calls;
 use kotoba_proto::error::status;
@@ -18,6 +18,7 @@ use tonic::body::Body;
 use tonic::codegen::{Body as HttpBody, Service, StdError, http};
 use tonic::server::NamedService;
 
+use super::authorized::caller_of;
 use super::footprint;
 use crate::listen::ConnectionHandle;
 
@@ -37,12 +38,13 @@ pub struct Admitted<S> {
     pub admission: Arc<Admission>,
 }
 
-pub fn client_of(extensions: &http::Extensions) -> ClientId {
-    ClientId(
-        extensions
-            .get::<Arc<ConnectionHandle>>()
-            .map_or(0, |connection| connection.id),
-    )
+pub fn client_of(extensions: &http::Extensions) -> Client {
+    let handle = extensions.get::<Arc<ConnectionHandle>>();
+    let connection = handle.map_or(0, |connection| connection.id);
+    let Ok((caller, _)) = caller_of(extensions) else {
+        return Client::of_connection(connection);
+    };
+    caller.client_in(connection, caller.database())
 }
 
 pub fn busy(busy: Busy) -> Status {
@@ -99,7 +101,7 @@ impl<S: Calls> Admitted<S> {
 /// The one message of a request, with its prefix.
 ///
 /// It does not queue for its buffer: unread bodies would fill the connection's window, and starve the calls that they wait for.
-async fn receive(mut body: Body, client: ClientId, buffers: &Arc<Budget>) -> Result<(Bytes, Option<Grant>), Status> {
+async fn receive(mut body: Body, client: Client, buffers: &Arc<Budget>) -> Result<(Bytes, Option<Grant>), Status> {
     let (mut message, mut announced, mut grant) = (BytesMut::new(), None, None);
     while announced.is_none_or(|length| message.len() <= length)
         && let Some(frame) = body.frame().await
@@ -114,7 +116,7 @@ async fn receive(mut body: Body, client: ClientId, buffers: &Arc<Budget>) -> Res
                 return Err(status(Kind::Invalid, text));
             }
             if length > UNCOUNTED_BYTES {
-                grant = Some(buffers.try_take(client, length).ok_or_else(|| busy(buffers.refuse()))?);
+                grant = Some(buffers.take_now(client, length).map_err(busy)?);
             }
             announced = Some(PREFIX_BYTES + length);
             message.reserve((PREFIX_BYTES + length).saturating_sub(message.len()));
@@ -138,7 +140,7 @@ async fn footprint_of(method: http::Uri, message: Bytes) -> Result<usize, Status
 }
 
 /// The same bytes, which count against their client until they are dropped.
-fn charged(data: Bytes, client: ClientId, buffers: &Arc<Budget>) -> Bytes {
+fn charged(data: Bytes, client: Client, buffers: &Arc<Budget>) -> Bytes {
     struct Charged {
         _grant: Grant,
         data: Bytes,

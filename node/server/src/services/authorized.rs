@@ -7,12 +7,14 @@ use std::task::{Context, Poll};
 use futures::future::{BoxFuture, Either};
 use futures::{Stream, StreamExt};
 use kotoba_cypher::{Administration, Listing};
-use kotoba_gateway::cypher::{Failure, Rights, code};
+use kotoba_gateway::admission::Client;
+use kotoba_gateway::cypher::{AuditRecord, AuditedAction, Failure, Rights, code};
 use kotoba_graph::value::{Properties, Value};
+use kotoba_proto::calls::DATABASE_KEY;
 use kotoba_proto::error::{status, to_status};
 use kotoba_proto::v1::ErrorDetail;
 use kotoba_proto::v1::error_detail::Kind;
-use kotoba_state::meta::Actions;
+use kotoba_state::meta::{ALL_DATABASES, Actions};
 use tonic::body::Body;
 use tonic::codegen::{Service, http};
 use tonic::server::NamedService;
@@ -74,7 +76,13 @@ where
             authorizer,
         } = self.clone();
         Either::Right(Box::pin(async move {
-            match authorizer.admit(connection, login, call).await {
+            let identified = authorizer.identify(connection, login, call).await;
+            let admitted = identified.and_then(|caller| {
+                let caller = with_database_of_call(caller, call, request.headers());
+                caller.check_expiry(call)?;
+                caller.check(call).map(|()| caller)
+            });
+            match admitted {
                 Ok(caller) => {
                     request.extensions_mut().insert((caller, call));
                     service.call(request).await
@@ -82,6 +90,19 @@ where
                 Err(refusal) => Ok(refusal_status(&authorizer.process, &refusal).into_http()),
             }
         }))
+    }
+}
+
+/// Returns the caller with the database that the audit log names for a call.
+fn with_database_of_call(caller: Caller, call: Call, headers: &http::HeaderMap) -> Caller {
+    let named = headers.get(DATABASE_KEY).and_then(|name| name.to_str().ok());
+    match call.need {
+        Need::Read | Need::Write => {
+            let database = caller.chosen_database(named);
+            caller.about(&database)
+        }
+        Need::Backup => caller.about(named.unwrap_or(ALL_DATABASES)),
+        Need::Nothing | Need::Status | Need::Admin | Need::IssuerKeys | Need::Member => caller,
     }
 }
 
@@ -111,10 +132,16 @@ pub fn refusal_status(process: &Process, refusal: &Refusal) -> Status {
     let code = match refusal {
         Refusal::Starting if process.running().is_none() => return not_running(process),
         Refusal::Starting => return status(Kind::NoLeader, NO_MAJORITY),
-        Refusal::Later(_) => return status(Kind::Transient, refusal.to_string()),
-        Refusal::Role { .. } | Refusal::Privilege { .. } | Refusal::NobodyToImpersonate | Refusal::NoMember => {
-            Code::PermissionDenied
+        Refusal::Later(_) | Refusal::UnknownKey | Refusal::TooManyConnections => {
+            return status(Kind::Transient, refusal.to_string());
         }
+        Refusal::Role { .. }
+        | Refusal::Privilege { .. }
+        | Refusal::NobodyToImpersonate
+        | Refusal::NoMember
+        | Refusal::NoDatabase(_)
+        | Refusal::NoGroups(_)
+        | Refusal::NoMappedGroup => Code::PermissionDenied,
         Refusal::NoLogin
         | Refusal::WrongPassword
         | Refusal::Suspended
@@ -145,9 +172,15 @@ pub fn refusal_failure(process: &Process, refusal: &Refusal) -> Failure {
         }
         Refusal::Starting => return Failure::new(code::UNAVAILABLE, NO_MAJORITY),
         Refusal::Later(_) => code::RATE_LIMIT,
-        Refusal::Role { .. } | Refusal::Privilege { .. } | Refusal::NobodyToImpersonate | Refusal::NoMember => {
-            code::FORBIDDEN
-        }
+        Refusal::UnknownKey => code::KEYS_PENDING,
+        Refusal::TooManyConnections => code::BUSY,
+        Refusal::Role { .. }
+        | Refusal::Privilege { .. }
+        | Refusal::NobodyToImpersonate
+        | Refusal::NoMember
+        | Refusal::NoDatabase(_)
+        | Refusal::NoGroups(_)
+        | Refusal::NoMappedGroup => code::FORBIDDEN,
         Refusal::NoLogin
         | Refusal::WrongPassword
         | Refusal::Suspended
@@ -169,6 +202,22 @@ impl Rights for Caller {
         self.may(table::Need::Admin)
     }
 
+    fn client(&self, connection: u64) -> Client {
+        Caller::client(self, connection)
+    }
+
+    fn require_some_database(&self) -> Result<(), Failure> {
+        Caller::require_some_database(self).map_err(|refusal| refusal_failure(self.process(), &refusal))
+    }
+
+    fn audits(&self, action: AuditedAction) -> bool {
+        Caller::audits(self, action)
+    }
+
+    fn audit(&self, record: AuditRecord<'_>) {
+        self.audit_action(record);
+    }
+
     fn address(&self) -> std::net::IpAddr {
         self.remote()
     }
@@ -183,7 +232,7 @@ impl Rights for Caller {
     }
 
     fn may_write(&self) -> Result<(), Failure> {
-        let checked = self.check(table::WRITING_STATEMENT);
+        let checked = Caller::require(self, table::WRITING_STATEMENT);
         checked.map_err(|refusal| Failure::new(code::FORBIDDEN, refusal))
     }
 
@@ -212,7 +261,8 @@ impl Rights for Caller {
         &'a self,
         command: &'a Administration,
         parameters: &'a Properties,
+        options: &'a Properties,
     ) -> BoxFuture<'a, Result<bool, Failure>> {
-        Box::pin(super::administration::run(self, command, parameters))
+        Box::pin(super::administration::run(self, command, parameters, options))
     }
 }

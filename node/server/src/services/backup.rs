@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use kotoba_gateway::cypher::{AuditRecord, AuditedAction};
 use kotoba_graph::schema::Schema;
 use kotoba_graph::short_id::USABLE_SEQUENCES;
 use kotoba_proto::error::status;
@@ -27,7 +28,9 @@ use kotoba_transaction::routing::call_by_key;
 use kotoba_transaction::{CallError, Failure, Reply, Timestamps};
 use tonic::{Request, Response, Status};
 
+use super::authorized::caller_of;
 use super::client::{Answer, ClientEndpoint, with_route};
+use crate::access::table::Need;
 use crate::member::NO_MAJORITY;
 use crate::member::runtime::MemberRuntime;
 
@@ -37,7 +40,10 @@ const HOLD_MS: u64 = 60 * 60 * 1_000;
 const EXPORT_HOLD_MS: u64 = 10 * 60 * 1_000;
 /// Every reader may export. Their holds have names of their own, and leave room for those of backups.
 const EXPORT_PREFIX: &str = "export ";
-const MAX_EXPORTS: usize = 16;
+const MAX_EXPORTS: usize = 28;
+const MAX_EXPORTS_OF_A_USER: usize = 16;
+/// Only administrators get the last of those holds.
+const EXPORTS_OF_ADMINS: usize = 4;
 /// A hold is logged anew when so much of its time is over.
 const RENEW_AFTER_MS: u64 = 60 * 1_000;
 /// The cluster that was backed up went on giving timestamps and sequences. Behind this gap no new entity has the id of a lost one,
@@ -51,6 +57,7 @@ const MAX_SCHEMA_BYTES: usize = (2 << 20) + (256 << 10);
 #[tonic::async_trait]
 impl BackupService for ClientEndpoint {
     async fn open_backup(&self, request: Request<OpenBackupRequest>) -> Answer<OpenBackupResponse> {
+        self.require_all_databases(request.extensions())?;
         let (running, backup_id) = (self.serving()?, request.into_inner().backup_id);
         check_id(&backup_id)?;
         let snapshot = running.timestamps.take().await.map_err(of_call)?;
@@ -93,6 +100,7 @@ impl BackupService for ClientEndpoint {
     }
 
     async fn read_backup(&self, request: Request<ReadBackupRequest>) -> Answer<ReadBackupResponse> {
+        self.require_all_databases(request.extensions())?;
         let (running, route, request) = (self.serving()?, self.route(request.metadata()), request.into_inner());
         check_readable(&running.catalogue.get())?;
         let read = kotoba_transaction::Request::ReadLive {
@@ -119,19 +127,40 @@ impl BackupService for ClientEndpoint {
     }
 
     async fn hold_export(&self, request: Request<HoldExportRequest>) -> Answer<HoldExportResponse> {
-        let (running, HoldExportRequest { export_id, timestamp }) = (self.serving()?, request.into_inner());
+        let (_, extensions, HoldExportRequest { export_id, timestamp }) = request.into_parts();
+        let (running, (caller, _)) = (self.serving()?, caller_of(&extensions)?);
         check_id(&export_id)?;
-        let (catalogue, own) = (running.catalogue.get(), format!("{EXPORT_PREFIX}{export_id}"));
-        let is_other_export = |(name, hold): &(&String, &Hold)| {
-            name.starts_with(EXPORT_PREFIX) && **name != own && hold.until_ms > running.clock.now_ms()
+        let catalogue = running.catalogue.get();
+        let of_user = format!("{EXPORT_PREFIX}{} ", caller.name());
+        let own = format!("{of_user}{export_id}");
+        let count_others = |prefix: &str| {
+            let is_other = |(name, hold): &(&String, &Hold)| {
+                name.starts_with(prefix) && **name != own && hold.until_ms > running.clock.now_ms()
+            };
+            catalogue.holds.iter().filter(is_other).count()
         };
+        let max_exports = if caller.may(Need::Admin) {
+            MAX_EXPORTS
+        } else {
+            MAX_EXPORTS - EXPORTS_OF_ADMINS
+        };
+        if timestamp != 0 && !catalogue.holds.contains_key(&own) && caller.audits(AuditedAction::Export) {
+            caller.audit_action(AuditRecord {
+                action: AuditedAction::Export,
+                database: caller.database(),
+                transaction: "",
+                statement: "",
+                detail: &format!("kotoba export of timestamp {timestamp}"),
+            });
+        }
         if catalogue.level < LEVEL_OF_BACKUPS {
             let text = "the cluster holds no snapshot until its upgrade is finished";
             return Err(status(Kind::Refused, text));
         } else if timestamp == 0 {
             propose(&running, Command::Release { backup: own }).await?;
-        } else if catalogue.holds.iter().filter(is_other_export).count() >= MAX_EXPORTS {
-            let text = format!("{MAX_EXPORTS} other exports are running, or were killed within the last ten minutes");
+        } else if count_others(&of_user) >= MAX_EXPORTS_OF_A_USER || count_others(EXPORT_PREFIX) >= max_exports {
+            let others = count_others(EXPORT_PREFIX);
+            let text = format!("{others} other exports are running, or were killed within the last ten minutes");
             return Err(status(Kind::Refused, text));
         } else {
             hold(&running, &own, Timestamp(timestamp), EXPORT_HOLD_MS).await?;

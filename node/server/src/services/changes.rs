@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::{Stream, TryStreamExt};
-use kotoba_gateway::admission::ClientId;
+use kotoba_gateway::admission::Client;
 use kotoba_gateway::cypher::{Failure, code};
 use kotoba_gateway::{BatchRequest, Gateway, TIMESTAMP_GAP};
 use kotoba_graph::change::Moment;
@@ -45,6 +45,7 @@ impl ChangeService for ClientEndpoint {
     }
 
     async fn read_changes(&self, request: Request<ReadChangesRequest>) -> Answer<ReadChangesResponse> {
+        self.require_all_databases(request.extensions())?;
         let (client, request) = (client_of(request.extensions()), request.into_inner());
         let request = BatchRequest {
             cluster_id: request.cluster_id,
@@ -133,7 +134,7 @@ impl ClientEndpoint {
     pub(super) async fn receive_batch(
         &self,
         gateway: &Gateway,
-        client: ClientId,
+        client: Client,
         mut parts: impl Stream<Item = Result<Bytes, Status>> + Unpin,
     ) -> Result<Vec<u8>, Status> {
         let mut batch = Vec::new();
@@ -150,7 +151,7 @@ impl ClientEndpoint {
                 return Err(status(Kind::Refused, text));
             }
             if !received.try_resize(bytes, max_bytes) {
-                return Err(busy(budget.refuse()));
+                return Err(busy(budget.refuse(client, bytes)));
             }
             batch.extend_from_slice(&part);
         }

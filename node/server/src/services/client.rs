@@ -192,6 +192,8 @@ impl ClusterService for ClientEndpoint {
         let (client, request) = (client_of(request.extensions()), request.into_inner());
         let subject = convert::subject(&request).map_err(invalid)?;
         let as_of = Some(Timestamp(request.as_of)).filter(|at| at.0 > 0);
+        let client = gateway.as_tenant(client);
+        let _place = gateway.take_transaction_place(&gateway.options()).map_err(busy)?;
         let admission = &self.process.admission;
         let _grant = admission
             .long_queries

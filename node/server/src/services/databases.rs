@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use futures::TryStreamExt;
 use kotoba_gateway::{DatabaseRestore, Gateway};
+use kotoba_graph::limits::shortened;
 use kotoba_proto::calls::DATABASE_KEY;
 use kotoba_proto::error::status;
 use kotoba_proto::v1::database_service_server::DatabaseService;
@@ -21,6 +22,7 @@ use super::admitted::client_of;
 use super::authorized::{caller_of, refusal_status};
 use super::changes::status_of;
 use super::client::{Answer, ClientEndpoint};
+use crate::access::roles_that_read;
 
 /// Returns the name of the database that a call has chosen, or else that of its caller's home database.
 pub(super) fn chosen_database(headers: &MetadataMap, extensions: &Extensions) -> Result<String, Status> {
@@ -43,6 +45,12 @@ impl ClientEndpoint {
         allowed.map_err(|refusal| refusal_status(&self.process, &refusal))?;
         Ok(gateway)
     }
+
+    /// Refuses a call that reads all databases, if its caller is denied one of them.
+    pub(super) fn require_all_databases(&self, extensions: &Extensions) -> Result<(), Status> {
+        let allowed = caller_of(extensions)?.0.require_all_databases();
+        allowed.map_err(|refusal| refusal_status(&self.process, &refusal))
+    }
 }
 
 #[tonic::async_trait]
@@ -61,9 +69,13 @@ impl DatabaseService for ClientEndpoint {
         &self,
         request: Request<BeginDatabaseRestoreRequest>,
     ) -> Answer<BeginDatabaseRestoreResponse> {
-        let request = request.into_inner();
+        let (_, extensions, request) = request.into_parts();
+        let (caller, call) = caller_of(&extensions)?.clone();
+        let name = normal_database_name(&request.name);
+        let detail = format!("a restore from {} is requested", shortened(&request.source));
+        caller.about(&name).audit_change(call.path, &detail);
         let restore = DatabaseRestore {
-            name: normal_database_name(&request.name),
+            name,
             source: request.source,
             rules: request.rules.into(),
             next_sequence: request.next_sequence,
@@ -96,11 +108,16 @@ impl DatabaseService for ClientEndpoint {
         &self,
         request: Request<FinishDatabaseRestoreRequest>,
     ) -> Answer<FinishDatabaseRestoreResponse> {
-        let FinishDatabaseRestoreRequest { number, position } = request.into_inner();
+        let (_, extensions, FinishDatabaseRestoreRequest { number, position }) = request.into_parts();
         self.gateway()?
             .finish_database_restore(number, position)
             .await
             .map_err(status_of)?;
-        Ok(Response::new(FinishDatabaseRestoreResponse {}))
+        let catalogue = self.member()?.catalogue.get();
+        let name = catalogue.databases.get(number).map_or("", |row| &row.name);
+        let (caller, call) = caller_of(&extensions)?.clone();
+        caller.about(name).audit_change(call.path, "the database is restored");
+        let reading_roles = roles_that_read(&catalogue, name);
+        Ok(Response::new(FinishDatabaseRestoreResponse { reading_roles }))
     }
 }

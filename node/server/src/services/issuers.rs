@@ -1,21 +1,30 @@
 //! The issuers of tokens, as an admin lists and changes them.
 
+use std::time::Duration;
+
 use kotoba_proto::error::status;
 use kotoba_proto::v1::error_detail::Kind;
 use kotoba_proto::v1::issuer_service_server::IssuerService;
 use kotoba_proto::v1::{
-    self, GroupRole, ListIssuersRequest, ListIssuersResponse, ListedIssuer, RemoveIssuerRequest, RemoveIssuerResponse,
-    SetIssuerKeysRequest, SetIssuerKeysResponse, SetIssuerRequest, SetIssuerResponse, SubjectUser,
+    self, AwaitKeyRequestRequest, AwaitKeyRequestResponse, GroupRole, ListIssuersRequest, ListIssuersResponse,
+    ListedIssuer, RemoveIssuerRequest, RemoveIssuerResponse, SetIssuerKeysRequest, SetIssuerKeysResponse,
+    SetIssuerRequest, SetIssuerResponse, SetIssuerWithOptionsRequest, SubjectUser,
 };
-use kotoba_state::meta::{AccessChange, Claims, Issuer, IssuerChange, LEVEL_OF_DATABASES, SigningKeys};
+use kotoba_state::meta::{
+    AccessChange, Claims, Issuer, IssuerChange, IssuerOptions, LEVEL_OF_DATABASES, LEVEL_OF_TENANTS, SigningKeys,
+};
+use tokio::time::timeout;
 use tonic::codegen::http::Extensions;
 use tonic::{Request, Response, Status};
 
 use super::authorized::{caller_of, refusal_status};
 use super::backup::newest_catalogue;
 use super::client::{Answer, ClientEndpoint};
-use crate::access::read_key_set;
 use crate::access::table::Need;
+use crate::access::{read_fetched_key_set, read_key_set};
+
+/// A call waits so long for a request of keys. A member that stops waits for its calls.
+const AWAIT_WITHIN: Duration = Duration::from_secs(2);
 
 #[tonic::async_trait]
 impl IssuerService for ClientEndpoint {
@@ -28,32 +37,45 @@ impl IssuerService for ClientEndpoint {
     }
 
     async fn set_issuer(&self, request: Request<SetIssuerRequest>) -> Answer<SetIssuerResponse> {
-        let (_, extensions, SetIssuerRequest { issuer, keys }) = request.into_parts();
-        let given = issuer.unwrap_or_default();
-        let (name, mut issuer) = (given.name.clone(), stored(given).map_err(invalid)?);
-        issuer.keys.all = keys
-            .as_deref()
-            .map(read_key_set)
-            .transpose()
-            .map_err(invalid)?
-            .unwrap_or_default();
-        issuer.check(&name).map_err(invalid)?;
-        let Claims { url, audience, .. } = &issuer.claims;
-        let detail = format!(
-            "issuer {name} is {url}, with the audience {audience}, {} new keys, the roles {:?} and the users {:?}",
-            issuer.keys.all.len(),
-            issuer.roles_of_groups,
-            issuer.users_of_subjects
-        );
-        self.change_issuer(&extensions, IssuerChange::Set { name, issuer }, &detail)
-            .await?;
-        Ok(Response::new(SetIssuerResponse {}))
+        let (_, extensions, settings) = request.into_parts();
+        self.store_issuer(&extensions, settings, IssuerOptions::default()).await
+    }
+
+    async fn set_issuer_with_options(
+        &self,
+        request: Request<SetIssuerWithOptionsRequest>,
+    ) -> Answer<SetIssuerResponse> {
+        let (_, extensions, SetIssuerWithOptionsRequest { settings, options }) = request.into_parts();
+        let v1::IssuerOptions { user_claim, keys_url } = options.unwrap_or_default();
+        let options = IssuerOptions {
+            user_claim,
+            keys_url,
+            key_requests: 0,
+        };
+        self.store_issuer(&extensions, settings.unwrap_or_default(), options)
+            .await
+    }
+
+    async fn await_key_request(&self, request: Request<AwaitKeyRequestRequest>) -> Answer<AwaitKeyRequestResponse> {
+        let (_, extensions, AwaitKeyRequestRequest { name, seen }) = request.into_parts();
+        if name.is_empty() {
+            return Err(invalid("the request does not name an issuer".to_owned()));
+        }
+        let allowed = caller_of(&extensions)?.0.require_issuer(&name);
+        allowed.map_err(|refusal| refusal_status(&self.process, &refusal))?;
+        let mut catalogues = self.member()?.catalogue.watch();
+        let requested = catalogues.wait_for(|catalogue| {
+            let issuer = catalogue.access.issuers.get(&name);
+            issuer.is_none_or(|issuer| issuer.options.key_requests != seen)
+        });
+        let is_requested = timeout(AWAIT_WITHIN, requested).await.is_ok_and(|found| found.is_ok());
+        Ok(Response::new(AwaitKeyRequestResponse { is_requested }))
     }
 
     async fn set_issuer_keys(&self, request: Request<SetIssuerKeysRequest>) -> Answer<SetIssuerKeysResponse> {
         let (_, extensions, SetIssuerKeysRequest { name, url, keys }) = request.into_parts();
         let keys = SigningKeys {
-            all: read_key_set(&keys).map_err(invalid)?,
+            all: read_fetched_key_set(&keys, self.member()?.catalogue.get().level).map_err(invalid)?,
             fetched_ms: Some(jiff::Timestamp::now().as_millisecond().cast_unsigned()),
         };
         let allowed = caller_of(&extensions)?.0.require_issuer(&name);
@@ -86,6 +108,47 @@ impl IssuerService for ClientEndpoint {
 }
 
 impl ClientEndpoint {
+    async fn store_issuer(
+        &self,
+        extensions: &Extensions,
+        SetIssuerRequest { issuer, keys }: SetIssuerRequest,
+        options: IssuerOptions,
+    ) -> Answer<SetIssuerResponse> {
+        let level = self.member()?.catalogue.get().level;
+        let given = issuer.unwrap_or_default();
+        let (name, mut issuer) = (given.name.clone(), stored(given).map_err(invalid)?);
+        let keys = keys.map(|text| read_key_set(&text, level)).transpose();
+        issuer.keys.all = keys.map_err(invalid)?.unwrap_or_default();
+        issuer.options.clone_from(&options);
+        issuer.check(&name).map_err(invalid)?;
+        let Claims { url, audience, .. } = &issuer.claims;
+        let mut detail = format!(
+            "issuer {name} is {url}, with the audience {audience}, {} new keys, the roles {:?} and the users {:?}",
+            issuer.keys.all.len(),
+            issuer.roles_of_groups,
+            issuer.users_of_subjects
+        );
+        detail.extend(
+            options
+                .user_claim
+                .iter()
+                .map(|claim| format!("; the claim {claim} names the user")),
+        );
+        detail.extend(options.keys_url.iter().map(|url| format!("; the keys are at {url}")));
+        let issuer = Box::new(issuer);
+        let change = if options == IssuerOptions::default() {
+            IssuerChange::Set { name, issuer }
+        } else if level >= LEVEL_OF_TENANTS {
+            IssuerChange::SetWithOptions { name, issuer, options }
+        } else {
+            let message = "an issuer cannot have a claim for the user or an address of its keys until the upgrade is \
+                finished: see `kotoba upgrade status`";
+            return Err(status(Kind::Refused, message));
+        };
+        self.change_issuer(extensions, change, &detail).await?;
+        Ok(Response::new(SetIssuerResponse {}))
+    }
+
     async fn issuer_named(&self, name: &str) -> Result<Option<Issuer>, Status> {
         Ok(newest_catalogue(&*self.member()?).await?.access.issuers.remove(name))
     }
@@ -131,7 +194,13 @@ fn listed((name, issuer): (String, Issuer)) -> ListedIssuer {
         .users_of_subjects
         .into_iter()
         .map(|(subject, user)| SubjectUser { subject, user });
+    let options = v1::IssuerOptions {
+        user_claim: issuer.options.user_claim,
+        keys_url: issuer.options.keys_url,
+    };
     ListedIssuer {
+        options: Some(options).filter(|options| *options != v1::IssuerOptions::default()),
+        key_requests: issuer.options.key_requests,
         issuer: Some(v1::Issuer {
             name,
             url: issuer.claims.url,

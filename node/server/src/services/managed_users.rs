@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use kotoba_proto::SERVICE_ACCOUNT_ISSUER;
 use kotoba_proto::v1::{ListedUser, ManagedUser};
+use kotoba_proto::{SERVICE_ACCOUNT_ISSUER, WITHOUT_LOAD};
 use kotoba_state::meta::{
     Access, AccessChange, Actions, BUILT_IN_ROLES, IssuerChange, PasswordHash, Privileges, Role, RoleChange,
     RolePrivileges, User, check_database_name, check_user_name,
@@ -24,12 +24,18 @@ fn own_role(user: &str) -> String {
     )
 }
 
-fn granted_roles() -> impl Iterator<Item = (&'static str, Privileges)> {
+fn granted_roles() -> impl Iterator<Item = (String, Privileges)> {
     let roles = BUILT_IN_ROLES
         .into_iter()
         .filter(|(name, _)| GRANTED_ROLES.contains(name));
+    let both = roles.flat_map(|(name, actions)| {
+        [
+            (name.to_owned(), actions),
+            (format!("{name}{WITHOUT_LOAD}"), actions.without(Actions::LOAD)),
+        ]
+    });
     let denied = Actions::NONE;
-    roles.map(move |(name, granted)| (name, Privileges { granted, denied }))
+    both.map(move |(name, granted)| (name, Privileges { granted, denied }))
 }
 
 pub(super) fn list(access: &Access) -> Vec<ListedUser> {
@@ -58,7 +64,7 @@ fn listed(access: &Access, name: &str, user: &User, subject: Option<&String>) ->
     let of_role = access.roles.roles.get(&role).filter(|_| has_own_role);
     for (database, privileges) in of_role.into_iter().flatten() {
         match granted_roles().find(|(_, granted)| granted == privileges) {
-            Some((granted, _)) => drop(managed.grants.insert(database.clone(), granted.to_owned())),
+            Some((granted, _)) => drop(managed.grants.insert(database.clone(), granted)),
             None => has_other_rights = true,
         }
     }

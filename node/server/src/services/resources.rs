@@ -1,16 +1,21 @@
 //! The calls with which the operator manages databases and users. Its certificate cannot run Cypher.
 
 use kotoba_gateway::cypher::Failure;
+use kotoba_gateway::{DatabaseCopy, Existing, Gateway};
+use kotoba_graph::schema::DatabaseLimits;
 use kotoba_proto::SERVICE_ACCOUNT_ISSUER;
 use kotoba_proto::error::status;
 use kotoba_proto::v1::error_detail::Kind;
 use kotoba_proto::v1::resource_service_server::ResourceService;
 use kotoba_proto::v1::{
-    CreateDatabaseRequest, CreateDatabaseResponse, DropDatabaseRequest, DropDatabaseResponse, ListResourcesRequest,
-    ListResourcesResponse, ListedDatabase, NoteDatabaseRequest, NoteDatabaseResponse, RemoveManagedUserRequest,
-    RemoveManagedUserResponse, SetManagedUserRequest, SetManagedUserResponse,
+    self, CreateDatabaseRequest, CreateDatabaseResponse, DropDatabaseRequest, DropDatabaseResponse,
+    ListResourcesRequest, ListResourcesResponse, ListedDatabase, NoteDatabaseRequest, NoteDatabaseResponse,
+    RemoveManagedUserRequest, RemoveManagedUserResponse, SetDatabaseLimitsRequest, SetDatabaseLimitsResponse,
+    SetManagedUserRequest, SetManagedUserResponse,
 };
-use kotoba_state::meta::{Catalogue, DEFAULT_DATABASE, PasswordHash, check_database_name, check_note};
+use kotoba_state::meta::{
+    Catalogue, DEFAULT_DATABASE, LEVEL_OF_TENANTS, PasswordHash, StoredSchema, check_database_name, check_note,
+};
 use tonic::codegen::http::Extensions;
 use tonic::{Request, Response, Status};
 
@@ -28,6 +33,7 @@ impl ResourceService for ClientEndpoint {
         let default = ListedDatabase {
             name: DEFAULT_DATABASE.to_owned(),
             is_online: true,
+            limits: Some(limits_in(&catalogue.schema)),
             ..ListedDatabase::default()
         };
         let others = catalogue.databases.existing().map(|(number, row)| ListedDatabase {
@@ -36,6 +42,7 @@ impl ResourceService for ClientEndpoint {
             note: row.note.clone(),
             is_online: row.is_online(),
             is_restoring: row.restore.is_some(),
+            limits: Some(limits_in(&row.schema)),
         });
         let access = &catalogue.access;
         Ok(Response::new(ListResourcesResponse {
@@ -43,6 +50,7 @@ impl ResourceService for ClientEndpoint {
             users: managed_users::list(access),
             anonymous: access.anonymous.map(role_message).unwrap_or_default().into(),
             accepts_service_accounts: access.issuers.contains_key(SERVICE_ACCOUNT_ISSUER),
+            withholds_load: catalogue.founding_level >= LEVEL_OF_TENANTS,
         }))
     }
 
@@ -52,8 +60,32 @@ impl ResourceService for ClientEndpoint {
         check_database_name(&name).map_err(invalid)?;
         let gateway = self.gateway()?;
         let detail = format!("database {name} is created with the note {note:?}");
+        let database = name.clone();
         let creation = async move { gateway.create_noted_database(&name, &note).await.map(drop) };
-        audited(&extensions, detail, creation).await?;
+        audited(&extensions, &database, detail, creation).await?;
+        Ok(Response::new(CreateDatabaseResponse {}))
+    }
+
+    async fn copy_database(&self, request: Request<v1::CopyDatabaseRequest>) -> Answer<CreateDatabaseResponse> {
+        let (_, extensions, request) = request.into_parts();
+        let name = request.name;
+        check_note(&request.note).map_err(invalid)?;
+        check_database_name(&name).map_err(invalid)?;
+        check_database_name(&request.source).map_err(invalid)?;
+        let detail = format!(
+            "database {name} is created as a copy of {}, with the note {:?}",
+            request.source, request.note
+        );
+        let copy = DatabaseCopy {
+            name: name.clone(),
+            source: request.source,
+            as_of: request.as_of.map(|text| text.parse()).transpose().map_err(invalid)?,
+            existing: Existing::Keep,
+            note: request.note,
+        };
+        let gateway = self.gateway()?;
+        let creation = async move { gateway.begin_copy(copy, |_| ()).await.map(drop) };
+        audited(&extensions, &name, detail, creation).await?;
         Ok(Response::new(CreateDatabaseResponse {}))
     }
 
@@ -66,8 +98,33 @@ impl ResourceService for ClientEndpoint {
         let gateway = self.gateway()?;
         let detail = format!("database {} has the note {note:?}", row.name);
         let change = async move { gateway.note_database(number, note).await };
-        audited(&extensions, detail, change).await?;
+        audited(&extensions, &row.name, detail, change).await?;
         Ok(Response::new(NoteDatabaseResponse {}))
+    }
+
+    async fn set_database_limits(
+        &self,
+        request: Request<SetDatabaseLimitsRequest>,
+    ) -> Answer<SetDatabaseLimitsResponse> {
+        let (_, extensions, SetDatabaseLimitsRequest { name, limits }) = request.into_parts();
+        let given = limits.unwrap_or_default();
+        let limits = DatabaseLimits {
+            max_transactions: given.max_transactions,
+            max_memory_mib: given.max_memory_mib,
+            transaction_timeout_ms: given.transaction_timeout_ms,
+            max_entities: given.max_entities,
+        };
+        limits.check().map_err(invalid)?;
+        let gateway = self.gateway()?.open_database(&name).await.map_err(status_of)?;
+        let detail = format!("database {name} has the limits {:?}", limits.to_map());
+        let change = async move {
+            gateway
+                .change_options(|options| options.limits = limits)
+                .await
+                .map(drop)
+        };
+        audited(&extensions, &name, detail, change).await?;
+        Ok(Response::new(SetDatabaseLimitsResponse {}))
     }
 
     async fn drop_database(&self, request: Request<DropDatabaseRequest>) -> Answer<DropDatabaseResponse> {
@@ -82,7 +139,7 @@ impl ResourceService for ClientEndpoint {
             let gateway = self.gateway()?;
             let detail = format!("database {} is dropped", row.name);
             let change = async move { gateway.drop_numbered_database(number).await };
-            audited(&extensions, detail, change).await?;
+            audited(&extensions, &row.name, detail, change).await?;
         }
         Ok(Response::new(DropDatabaseResponse {}))
     }
@@ -131,10 +188,12 @@ impl ClientEndpoint {
 /// A client that hangs up must not keep its change out of the audit log.
 async fn audited(
     extensions: &Extensions,
+    database: &str,
     detail: String,
     change: impl Future<Output = Result<(), Failure>> + Send + 'static,
 ) -> Result<(), Status> {
     let (caller, call) = caller_of(extensions)?.clone();
+    let caller = caller.about(database);
     let logged = tokio::spawn(async move {
         let outcome = change.await;
         match &outcome {
@@ -144,6 +203,16 @@ async fn audited(
         outcome.map_err(status_of)
     });
     logged.await.map_err(|panic| Status::internal(panic.to_string()))?
+}
+
+fn limits_in(schema: &StoredSchema) -> v1::DatabaseLimits {
+    let limits = Gateway::options_in(schema).limits;
+    v1::DatabaseLimits {
+        max_transactions: limits.max_transactions,
+        max_memory_mib: limits.max_memory_mib,
+        transaction_timeout_ms: limits.transaction_timeout_ms,
+        max_entities: limits.max_entities,
+    }
 }
 
 fn invalid(reason: String) -> Status {

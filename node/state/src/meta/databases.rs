@@ -13,6 +13,7 @@ use super::cluster_schema::ClusterSchema;
 use super::command::Answer;
 use super::level::StoredSchema;
 use super::replay::ReplayState;
+use super::roles::Roles;
 use crate::ids::Timestamp;
 
 /// It has the number 0, and no row.
@@ -117,6 +118,15 @@ pub enum DatabaseCommand {
     Purge {
         number: u32,
         floor: Timestamp,
+    },
+    /// Does the same as `Drop`, but keeps the denials that name the database. From format level 4 on.
+    DropKeepingDenials {
+        number: u32,
+    },
+    /// Does the same as `Adopt`, but keeps the denials that name dropped databases. From format level 4 on.
+    AdoptKeepingDenials {
+        revision: u64,
+        source: ClusterSchema,
     },
 }
 
@@ -250,6 +260,9 @@ impl Databases {
     }
 }
 
+/// Removes privileges that name a dropped database.
+type ForgetPrivileges = fn(&mut Roles, &str);
+
 const CHANGED: &str = "the databases were changed meanwhile";
 
 impl Catalogue {
@@ -280,7 +293,11 @@ impl Catalogue {
             }
             DatabaseCommand::Drop { number } => {
                 self.write_refusal().map_or(Ok(()), Err)?;
-                self.drop_database(*number);
+                self.drop_database(*number, Roles::forget_database);
+            }
+            DatabaseCommand::DropKeepingDenials { number } => {
+                self.write_refusal().map_or(Ok(()), Err)?;
+                self.drop_database(*number, Roles::forget_grants);
             }
             DatabaseCommand::NoteTombstones { number } => {
                 databases.advance(*number, DatabasePhase::Dropping, DatabasePhase::Deleting);
@@ -307,7 +324,12 @@ impl Catalogue {
                 row.schema.clone_from(schema);
                 row.read_only_since = read_only_since.or(row.read_only_since);
             }
-            DatabaseCommand::Adopt { revision, source } => self.adopt_databases(*revision, source)?,
+            DatabaseCommand::Adopt { revision, source } => {
+                self.adopt_databases(*revision, source, Roles::forget_database)?;
+            }
+            DatabaseCommand::AdoptKeepingDenials { revision, source } => {
+                self.adopt_databases(*revision, source, Roles::forget_grants)?;
+            }
             DatabaseCommand::Confirm { revision } => {
                 databases.check_revision(*revision)?;
                 databases.rows.values_mut().for_each(|row| row.schema.revision += 1);
@@ -344,21 +366,26 @@ impl Catalogue {
         Ok(())
     }
 
-    fn drop_database(&mut self, number: u32) {
+    fn drop_database(&mut self, number: u32, forget: ForgetPrivileges) {
         if let Some(row) = self.databases.rows.get_mut(&number).filter(|row| !row.is_dropped()) {
             (row.phase, row.schema) = (DatabasePhase::Dropping, StoredSchema::default());
-            self.access.roles.forget_database(&row.name);
+            forget(&mut self.access.roles, &row.name);
         }
     }
 
-    fn adopt_databases(&mut self, revision: u64, source: &ClusterSchema) -> Result<(), Refusal> {
+    fn adopt_databases(
+        &mut self,
+        revision: u64,
+        source: &ClusterSchema,
+        forget: ForgetPrivileges,
+    ) -> Result<(), Refusal> {
         self.databases.check_revision(revision)?;
         if self.replay_state() != Some(ReplayState::Following) {
             return Err("this cluster does not follow another one".to_owned());
         }
         for number in Vec::from_iter(self.databases.existing().map(|(number, _)| number)) {
             match source.databases.get(&number) {
-                None => self.drop_database(number),
+                None => self.drop_database(number, forget),
                 Some(listed) if !listed.is_hidden => self.databases.reveal(number),
                 Some(_) => {}
             }

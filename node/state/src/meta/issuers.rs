@@ -23,6 +23,20 @@ pub struct Issuer {
     pub keys: SigningKeys,
     /// A note of the program that manages the issuer.
     pub note: String,
+    /// This is stored in a row of its own, because the stored form of the other fields is frozen.
+    #[serde(skip)]
+    pub options: IssuerOptions,
+}
+
+/// What an issuer has from format level 4 on.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct IssuerOptions {
+    /// The claim that names the user, if that is not `sub`.
+    pub user_claim: Option<String>,
+    /// The address of the JSON Web Key Set, if it is not found by discovery at the issuer's URL.
+    pub keys_url: Option<String>,
+    /// Counts how often a member has met a token with an unknown key.
+    pub key_requests: u64,
 }
 
 /// How the claims of a token are read.
@@ -58,6 +72,9 @@ pub enum KeyMaterial {
     },
     /// An uncompressed point of the curve P-256.
     P256(Vec<u8>),
+    /// An uncompressed point of the curve P-384. This type and the next need format level 4.
+    P384(Vec<u8>),
+    Ed25519(Vec<u8>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,7 +82,7 @@ pub enum IssuerChange {
     /// If the new issuer has no keys, those of the old one stay, unless the URL changes.
     Set {
         name: String,
-        issuer: Issuer,
+        issuer: Box<Issuer>,
     },
     /// The keys are refused if the issuer has another URL by now.
     SetKeys {
@@ -82,6 +99,16 @@ pub enum IssuerChange {
         user: String,
         subject: Option<String>,
     },
+    /// Does the same as `Set`. This change and the next need format level 4.
+    SetWithOptions {
+        name: String,
+        issuer: Box<Issuer>,
+        options: IssuerOptions,
+    },
+    /// Asks the program that fetches the issuer's keys to do so now.
+    RequestKeys {
+        name: String,
+    },
 }
 
 impl Issuer {
@@ -97,9 +124,17 @@ impl Issuer {
         check_user_name(name).map_err(|reason| reason.replace("a user", "an issuer"))?;
         check_note(&self.note)?;
         let Claims { url, audience, groups } = &self.claims;
-        if !url.starts_with("https://") {
+        let IssuerOptions {
+            user_claim, keys_url, ..
+        } = &self.options;
+        if keys_url.as_ref().is_some_and(|url| !url.starts_with("https://")) {
+            return Err("the address of an issuer's keys begins with https://".to_owned());
+        }
+        if keys_url.is_none() && !url.starts_with("https://") {
             return Err(
-                "the URL of an issuer begins with https://, and equals the claim `iss` of its tokens".to_owned(),
+                "the URL of an issuer begins with https://, and equals the claim `iss` of its tokens; for another `iss`, also \
+                 give the address of the keys"
+                    .to_owned(),
             );
         }
         let roles = self.roles_of_groups.values().flatten();
@@ -112,6 +147,8 @@ impl Issuer {
             .flat_map(|(subject, user)| [subject, user]);
         let mut texts = [url, audience, groups]
             .into_iter()
+            .chain(user_claim)
+            .chain(keys_url)
             .chain(self.roles_of_groups.keys())
             .chain(roles)
             .chain(bindings);
@@ -127,7 +164,22 @@ impl Issuer {
 impl Access {
     pub(super) fn change_issuer(&mut self, change: &IssuerChange) -> Result<(), Refusal> {
         match change {
-            IssuerChange::Set { name, issuer } => self.set_issuer(name, issuer.clone())?,
+            IssuerChange::Set { name, issuer } => self.set_issuer(name, Issuer::clone(issuer))?,
+            IssuerChange::SetWithOptions { name, issuer, options } => {
+                let options = options.clone();
+                self.set_issuer(
+                    name,
+                    Issuer {
+                        options,
+                        ..Issuer::clone(issuer)
+                    },
+                )?;
+            }
+            IssuerChange::RequestKeys { name } => {
+                if let Some(issuer) = self.issuers.get_mut(name) {
+                    issuer.options.key_requests += 1;
+                }
+            }
             IssuerChange::SetKeys { name, url, keys } => {
                 let issuer = self.issuers.get_mut(name).filter(|issuer| issuer.claims.url == *url);
                 let issuer = issuer.ok_or("the issuer was removed, or has another URL: see `kotoba issuer list`")?;

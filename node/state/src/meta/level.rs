@@ -6,7 +6,7 @@
 //! | 1 | the commands `RaiseLevel` and `SetSchema` with their rows; keys of indexes; cursors with a checksum; holds and restores; users |
 //! | 2 | the commands `AnnounceAddresses`, `SetScale`, `InitializeScale`, `Plan`, `SetRegions`, `SetZone` and `JoinAsReadReplica`, with their rows; the change `AddUsers`; advisory locks; the command `Stage`; the call `RunFragment`; the timeline, change rows, and the commands for streams, followers and read-only clusters; splits |
 //! | 3 | vote requests that name the leader of a transfer; the history of the schema, and batches that say so; latched keys beside a read index; read indexes beside timestamps; the commands `Batch` and `GatherLeaders`, with its row; copies of the markers of indexes; backups in more ranges than the founding partitions; the request `Fetch`, and written keys beside a read index; state files of blocks, the command `NoteBlocks` with its row, and records without content ids; the command `Database` and the changes of roles and issuers, with their rows, and the keys of databases; the command `ChooseProjectionHost` with its row, and the call `AskProjectionHost`; vectors and UUIDs as values; the command `NoteFoundingLevel` with its row |
-//! | 4 | the partition command `Purge`, and the phase `Purging` of a database with its command; the command `SetLocation` with its rows; merges, and splits into more than two partitions, with their commands, requests and row. This level is not released, so every new format belongs to it |
+//! | 4 | the partition command `Purge`, and the phase `Purging` of a database with its command; the command `SetLocation` with its rows; merges, and splits into more than two partitions, with their commands, requests and row; schemas with options; drops that keep denials; the options of issuers with their changes and row, and keys of P-384 and Ed25519. This level is not released, so every new format belongs to it |
 
 use std::collections::BTreeSet;
 
@@ -74,6 +74,10 @@ pub const LEVEL_OF_HOSTS: u32 = 4;
 pub const LEVEL_OF_LARGE_VALUES: u32 = 4;
 /// Partitions can be merged, and a split can have more than two children.
 pub const LEVEL_OF_MERGES: u32 = 4;
+/// A database has options. A denial outlasts its database. An issuer has options, and keys of further types.
+///
+/// A cluster that is founded at this level also has stricter defaults for new users and for the audit log.
+pub const LEVEL_OF_TENANTS: u32 = 4;
 /// One member holds the projections of the graph algorithms for all others.
 pub const LEVEL_OF_PROJECTIONS: u32 = 3;
 /// A value can be a vector or a UUID.

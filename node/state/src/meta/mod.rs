@@ -55,7 +55,7 @@ pub use databases::{
 pub use diverged::{Diverged, Evidence};
 pub use growth::{Growth, GrowthCommand, LayoutVersion, PartitionCount};
 pub use holds::Hold;
-pub use issuers::{Claims, Issuer, IssuerChange, KeyMaterial, SigningKey, SigningKeys};
+pub use issuers::{Claims, Issuer, IssuerChange, IssuerOptions, KeyMaterial, SigningKey, SigningKeys};
 pub use level::{
     LEVEL, LEVEL_OF_ACCESS, LEVEL_OF_ADDRESSES, LEVEL_OF_BACKUPS, LEVEL_OF_BACKWARD_SCANS, LEVEL_OF_BATCHES,
     LEVEL_OF_BLOCKS, LEVEL_OF_CHANGES, LEVEL_OF_CHECKED_CURSORS, LEVEL_OF_CLAIMS, LEVEL_OF_CYPHER_25,
@@ -64,7 +64,7 @@ pub use level::{
     LEVEL_OF_LARGE_VALUES, LEVEL_OF_LATCHED_KEYS, LEVEL_OF_LOCAL_READS, LEVEL_OF_LOCKS, LEVEL_OF_MERGES,
     LEVEL_OF_NAMED_TRANSFERS, LEVEL_OF_ONE_PARTITION, LEVEL_OF_PACKED_LISTS, LEVEL_OF_PROJECTIONS, LEVEL_OF_PURGES,
     LEVEL_OF_REGIONS, LEVEL_OF_SCALING, LEVEL_OF_SCHEMA_HISTORY, LEVEL_OF_SEARCH_OPTIONS, LEVEL_OF_SUBSTRINGS,
-    LEVEL_OF_SUMMARIES, LEVEL_OF_VECTORS, StoredSchema,
+    LEVEL_OF_SUMMARIES, LEVEL_OF_TENANTS, LEVEL_OF_VECTORS, StoredSchema,
 };
 pub use plan::{PlacementInput, PlanKind, WantedPlacement};
 pub use projection_host::ProjectionHost;

@@ -310,6 +310,16 @@ impl Roles {
         }
     }
 
+    /// A later database with the same name starts without grants. The denials stay, so a restore does not lift them.
+    pub(super) fn forget_grants(&mut self, name: &str) {
+        for of_role in self.roles.values_mut() {
+            if let Some(privileges) = of_role.get_mut(name) {
+                privileges.granted = Actions::NONE;
+            }
+            of_role.retain(|_, privileges| *privileges != Privileges::default());
+        }
+    }
+
     fn remove(&mut self, role: &str) {
         self.roles.remove(role);
         for profile in self.profiles.values_mut() {

@@ -3,6 +3,8 @@
 //!
 //! A change writes only the rows that differ, so that the log of changes stays small on disk.
 
+use std::collections::BTreeMap;
+
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -10,6 +12,7 @@ use super::catalogue::Catalogue;
 use super::command::{decode, encode};
 use super::databases::Databases;
 use super::growth::Growth;
+use super::issuers::IssuerOptions;
 use crate::ids::MemberId;
 use crate::store::{Read, StoreError, Write};
 
@@ -39,6 +42,8 @@ const FOUNDING_LEVEL: &[u8] = b"F";
 const PROJECTION_HOST: &[u8] = b"P";
 const ROLES: &[u8] = b"R";
 const ISSUERS: &[u8] = b"I";
+/// The options of the issuers that have any, by their names.
+const ISSUER_OPTIONS: &[u8] = b"O";
 const DATABASE_COUNTERS: &[u8] = b"C";
 const DATABASES: u8 = b'E';
 const HOSTS: u8 = b'H';
@@ -83,6 +88,10 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
     };
     catalogue.access.roles = single(view, ROLES)?.unwrap_or_default();
     catalogue.access.issuers = single(view, ISSUERS)?.unwrap_or_default();
+    let options: BTreeMap<String, IssuerOptions> = single(view, ISSUER_OPTIONS)?.unwrap_or_default();
+    for (name, issuer) in &mut catalogue.access.issuers {
+        issuer.options = options.get(name).cloned().unwrap_or_default();
+    }
     let read_replicas: Vec<MemberId> = single(view, READ_REPLICAS)?.unwrap_or_default();
     for member in catalogue.members.values_mut() {
         member.is_read_replica = read_replicas.contains(&member.id);
@@ -94,6 +103,16 @@ pub(super) fn load(view: &dyn Read) -> Result<Catalogue, StoreError> {
 fn read_replica_ids(catalogue: &Catalogue) -> Option<Vec<MemberId>> {
     let read_replicas = catalogue.members.values().filter(|member| member.is_read_replica);
     Some(Vec::from_iter(read_replicas.map(|member| member.id))).filter(|ids| !ids.is_empty())
+}
+
+fn issuer_options(catalogue: &Catalogue) -> Option<BTreeMap<&String, &IssuerOptions>> {
+    let all = catalogue
+        .access
+        .issuers
+        .iter()
+        .map(|(name, issuer)| (name, &issuer.options));
+    let set = BTreeMap::from_iter(all.filter(|(_, options)| **options != IssuerOptions::default()));
+    (!set.is_empty()).then_some(set)
 }
 
 /// Writes what differs between two catalogues.
@@ -144,6 +163,7 @@ pub(super) fn save(store: &mut dyn Write, before: &Catalogue, after: &Catalogue)
     }
     if before.access.issuers != after.access.issuers {
         store.put(ISSUERS, &encode(&after.access.issuers))?;
+        save_single(store, ISSUER_OPTIONS, &issuer_options(before), &issuer_options(after))?;
     }
     if before.databases.counters != after.databases.counters {
         store.put(DATABASE_COUNTERS, &encode(&after.databases.counters))?;
@@ -181,7 +201,7 @@ fn single<T: DeserializeOwned>(view: &dyn Read, key: &[u8]) -> Result<Option<T>,
         .transpose()
 }
 
-fn all<K, V>(view: &dyn Read, space: u8) -> Result<std::collections::BTreeMap<K, V>, StoreError>
+fn all<K, V>(view: &dyn Read, space: u8) -> Result<BTreeMap<K, V>, StoreError>
 where
     K: DeserializeOwned + Ord,
     V: DeserializeOwned,
@@ -208,8 +228,8 @@ fn save_single<T: Serialize + PartialEq>(
 fn save_all<K, V>(
     store: &mut dyn Write,
     space: u8,
-    before: &std::collections::BTreeMap<K, V>,
-    after: &std::collections::BTreeMap<K, V>,
+    before: &BTreeMap<K, V>,
+    after: &BTreeMap<K, V>,
     number: impl Fn(&K) -> u64,
 ) -> Result<(), StoreError>
 where

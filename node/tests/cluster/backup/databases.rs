@@ -182,3 +182,46 @@ fn a_follower_creates_fills_and_drops_the_databases_of_its_source() {
         assert_eq!(query_in(follower, "bank", "MATCH (n) RETURN count(n)"), "0");
     });
 }
+
+#[test]
+fn restores_and_followers_carry_the_options_of_a_database_and_are_not_stopped_by_them() {
+    run(async {
+        const OPTIONS: &str = "SHOW DATABASES YIELD name, access, options WHERE name <> 'system'";
+        let source = recording(1).await;
+        let bolt = &mut filled(&source).await;
+        let limits = [
+            "ALTER DATABASE neo4j SET OPTION maxTransactions 7",
+            "ALTER DATABASE shop SET OPTION maxEntities 5 SET ACCESS READ ONLY",
+        ];
+        run_in(bolt, "system", &limits);
+        let folder = tempfile::tempdir().unwrap();
+        done(command(&source, folder.path(), "backup create all")).await;
+        done(command(&source, folder.path(), "restore all --database shop --as old")).await;
+        assert_holds(bolt, "old", "shop", 20);
+        assert_eq!(
+            bolt.query("SHOW DATABASE old YIELD access, options"),
+            "'read-only', {maxEntities: 5}"
+        );
+
+        let pair = Pair::new(source, 1).await;
+        let follower = &mut Bolt::connect(pair.follower.bolt(1));
+        assert_eq!(follower.query(OPTIONS), bolt.query(OPTIONS));
+        let carrier = pair.run();
+        let changes = [
+            "ALTER DATABASE shop SET ACCESS READ WRITE",
+            "MATCH (n:Item {k: 20}) DETACH DELETE n",
+            "ALTER DATABASE neo4j REMOVE OPTION maxTransactions",
+            "CREATE DATABASE bank OPTIONS {maxMemoryMib: 64}",
+            "USE bank CREATE ()",
+            "CREATE DATABASE staging AS COPY OF shop",
+        ];
+        run_in(bolt, "shop", &changes);
+        pair.caught_up().await;
+        assert_eq!(follower.query(OPTIONS), bolt.query(OPTIONS));
+        kill(carrier);
+        done(pair.follow("promote")).await;
+        assert_eq!(query_in(follower, "shop", "CREATE ()"), "EntityLimitReached");
+        run_in(follower, "staging", &["CALL db.awaitIndexes()"]);
+        assert_holds(follower, "staging", "shop", 19);
+    });
+}

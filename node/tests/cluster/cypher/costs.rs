@@ -179,7 +179,7 @@ fn a_follower_gets_its_read_indexes_together_with_a_timestamp() {
 fn writers_that_follow_the_routing_table_hardly_ask_another_member() {
     simulate(async {
         let (cluster, writers) = loaded_cluster(16).await;
-        for (statement, max_entries) in [(&[SET], 1.05), (&[RELATE], 3.1), (&[ATTACH], 1.2)] {
+        for (statement, max_entries) in [(&[SET], 1.05), (&[RELATE], 2.1), (&[ATTACH], 1.2)] {
             let busy = cost(&cluster, &writers, 32, statement).await;
             assert!(busy.requests < 0.05 && busy.entries < max_entries, "{busy:?}");
         }

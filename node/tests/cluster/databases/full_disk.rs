@@ -39,7 +39,7 @@ async fn filled_cluster() -> Cluster {
     assert!(becomes(|| (1..=3).all(has_level), PURGED_WITHIN).await);
     for name in ["shop", "bank", "neo4j"] {
         gateway(&cluster, 1)
-            .create_database(name, Existing::Keep)
+            .create_database(name, Existing::Keep, Default::default())
             .await
             .unwrap();
         let client = client_in(&cluster, name);
@@ -94,7 +94,10 @@ fn a_database_that_is_replaced_on_full_disks_is_purged_without_waiting_for_the_r
         let cluster = filled_cluster().await;
         fill_disks(&cluster).await;
         let replacing = gateway(&cluster, 2);
-        replacing.create_database("shop", Existing::Replace).await.unwrap();
+        replacing
+            .create_database("shop", Existing::Replace, Default::default())
+            .await
+            .unwrap();
         assert_eq!(count(&client_in(&cluster, "shop")).await, 0);
         assert!(stored_keys(&cluster, SHOP) > 0);
         assert_only_shop_is_purged(&cluster).await;

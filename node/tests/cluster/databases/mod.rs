@@ -1,8 +1,10 @@
 //! Several databases in one cluster. `security/roles.rs` tests who may reach them, and `backup/databases.rs` their backups.
 
 mod contents;
+mod copies;
 mod full_disk;
 mod life_cycle;
+mod options;
 
 use kotoba_harness::bolt::{Bolt, last_word, map};
 use kotoba_harness::cluster::Cluster;

@@ -151,7 +151,10 @@ fn each_client_may_call_what_its_role_allows_and_nothing_else() {
         for (identity, allowed) in [
             (Identity::User("removed".to_owned()), &[][..]),
             (Identity::Backup, &[STATUS, READ, BACKUP]),
-            (Identity::Issuer("corp".to_owned()), &["ListIssuers SetIssuerKeys"]),
+            (
+                Identity::Issuer("corp".to_owned()),
+                &["ListIssuers SetIssuerKeys AwaitKeyRequest"],
+            ),
             (Identity::Operator, &[STATUS, ADMIN]),
             (Identity::Member, &[STATUS, READ, WRITE, BACKUP, ADMIN, MEMBER]),
         ] {

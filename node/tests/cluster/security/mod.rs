@@ -6,6 +6,7 @@ mod protocols;
 mod resources;
 mod restore;
 mod roles;
+mod tenants;
 mod tls;
 mod tokens;
 mod users;

@@ -121,13 +121,16 @@ fn no_refusal_tells_whether_a_user_exists_and_guesses_cost_time() {
         early.send(RUN, &["RETURN 1".into(), map([]), map([])]);
         assert_eq!(last_word(&early.answer().unwrap_err()), "Invalid");
         let mut logged_in = bolt(&secured, "reader", &password("reader")).unwrap();
-        let began = std::time::Instant::now();
         let told = ["admin", "my secret", "reader"].map(|user| bolt(&secured, user, "a guess").err().unwrap());
         assert!(
             told[0].starts_with("Unauthorized") && told.iter().all(|text| *text == told[0]),
             "{told:?}"
         );
-        assert!(began.elapsed().as_secs() >= 3);
+        let began = std::time::Instant::now();
+        for guess in ["a second guess", "a third guess"] {
+            assert_eq!(bolt(&secured, "admin", guess).err().unwrap(), told[0]);
+        }
+        assert!(began.elapsed().as_secs() >= 2);
         let fourth = bolt(&secured, "admin", "another guess").err().unwrap();
         assert!(
             fourth.starts_with("AuthenticationRateLimit") && fourth.contains("try again in"),
@@ -144,7 +147,8 @@ fn no_refusal_tells_whether_a_user_exists_and_guesses_cost_time() {
             lines.map(|line| format!("{} {} {}", line["audit"], line["user"], line["by"]).replace('"', "")),
         );
         assert_eq!(brief[..6], ["change (operator) certificate"; 6]);
-        let refusals = ["admin", "(unknown)", "reader", "admin"].map(|user| format!("refusal {user} password"));
+        let refusals =
+            ["admin", "(unknown)", "reader", "admin", "admin", "admin"].map(|user| format!("refusal {user} password"));
         assert_eq!(
             (brief[6].as_str(), &brief[7..]),
             ("login reader password", &refusals[..])

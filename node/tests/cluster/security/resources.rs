@@ -165,3 +165,51 @@ fn a_managed_user_has_only_its_grants_and_keeps_its_note_until_it_is_restored() 
         assert!(refusal.message().contains("has no note"), "{refusal}");
     });
 }
+
+#[test]
+fn the_operator_sets_limits_and_can_withhold_the_privilege_to_load() {
+    run(async {
+        use kotoba_proto::v1::{DatabaseLimits, SetDatabaseLimitsRequest};
+        let (secured, mut client) = start().await;
+        create(&mut client, "shop", "note").await;
+        let request = |max_transactions| SetDatabaseLimitsRequest {
+            name: "shop".to_owned(),
+            limits: Some(DatabaseLimits {
+                max_transactions,
+                ..DatabaseLimits::default()
+            }),
+        };
+        client.set_database_limits(request(Some(0))).await.unwrap_err();
+        client.set_database_limits(request(Some(50))).await.unwrap();
+        let listed = list(&mut client).await;
+        assert!(listed.withholds_load);
+        assert_eq!(listed.databases[1].limits, request(Some(50)).limits);
+
+        for (role, outcome) in [
+            ("reader_without_load", "Forbidden"),
+            ("reader", "ExternalResourceFailed"),
+        ] {
+            let user = ManagedUser {
+                name: "app".to_owned(),
+                note: "note".to_owned(),
+                grants: [("shop".to_owned(), role.to_owned())].into(),
+                ..ManagedUser::default()
+            };
+            let request = SetManagedUserRequest {
+                user: Some(user.clone()),
+                password: Some(password("app")),
+            };
+            client.set_managed_user(request).await.unwrap();
+            secured.until_all_agree().await;
+            assert_eq!(
+                listed_user(&mut client, "app").await.unwrap().user.unwrap().grants,
+                user.grants
+            );
+            let app = &mut bolt(&secured, "app", &password("app")).unwrap();
+            assert_eq!(
+                app.query("USE shop LOAD CSV FROM 'file:///absent.csv' AS row RETURN row"),
+                outcome
+            );
+        }
+    });
+}

@@ -34,7 +34,7 @@ const SCHEMA_CHANGES: [&str; 3] = [
 ];
 
 /// Returns a closed cluster with the databases `shop` and `hush`, and a connection of its admin.
-async fn tenants() -> (Secured, Bolt) {
+pub(super) async fn tenants() -> (Secured, Bolt) {
     let secured = Secured::closed(1).await;
     wait_for_level(&secured.cluster).await;
     let changes = ChangeCalls(secured.client(secured.with_password("admin")));
@@ -47,12 +47,12 @@ async fn tenants() -> (Secured, Bolt) {
     (secured, admin)
 }
 
-fn log_in(secured: &Secured, user: &str) -> Bolt {
+pub(super) fn log_in(secured: &Secured, user: &str) -> Bolt {
     bolt(secured, user, &password(user)).unwrap()
 }
 
 /// Creates a user who has only a role of the same name, and runs commands in which `$role` stands for that role.
-fn add_user(admin: &mut Bolt, name: &str, commands: &[&str]) {
+pub(super) fn add_user(admin: &mut Bolt, name: &str, commands: &[&str]) {
     let parameters = [
         ("role".to_owned(), name.into()),
         ("password".to_owned(), password(name).as_str().into()),
@@ -69,9 +69,9 @@ fn add_user(admin: &mut Bolt, name: &str, commands: &[&str]) {
     }
 }
 
-const ACCESS: &str = "GRANT ACCESS ON DATABASE shop TO $role";
-const MATCH: &str = "GRANT MATCH {*} ON GRAPH shop TO $role";
-const WRITE: &str = "GRANT WRITE ON GRAPH shop TO $role";
+pub(super) const ACCESS: &str = "GRANT ACCESS ON DATABASE shop TO $role";
+pub(super) const MATCH: &str = "GRANT MATCH {*} ON GRAPH shop TO $role";
+pub(super) const WRITE: &str = "GRANT WRITE ON GRAPH shop TO $role";
 
 /// Returns whether the statement was allowed. All protocols must agree.
 async fn is_allowed(secured: &Secured, bolt: &mut Bolt, user: &str, database: &str, statement: &str) -> bool {

@@ -6,14 +6,16 @@ use std::time::SystemTime;
 
 use data_encoding::BASE64URL_NOPAD;
 use kotoba_harness::bolt::{Bolt, COMMIT, HELLO, LOGON, last_word, map};
-use kotoba_harness::command::{ended, kotoba};
+use kotoba_harness::command::{ended, kill, kotoba};
 use kotoba_harness::request::send;
 use kotoba_harness::wait::{ensure, run, until};
 use kotoba_proto::cluster::IssuerCalls;
 use kotoba_proto::v1::SetIssuerKeysRequest;
 use kotoba_tls::{Clock, Files, Identity, Protocol, Server};
 use ring::rand::SystemRandom;
-use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair};
+use ring::signature::{
+    ECDSA_P256_SHA256_FIXED_SIGNING, ECDSA_P384_SHA384_FIXED_SIGNING, EcdsaKeyPair, Ed25519KeyPair, KeyPair,
+};
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 
@@ -144,6 +146,12 @@ fn only_a_valid_token_of_a_known_issuer_for_this_audience_logs_in() {
         let (ada, refused) = ("'corp:ada', ['reader']", "Unauthorized");
         let cases = [
             ("valid", signer.token(json!({})), ada),
+            (
+                "in base64",
+                data_encoding::BASE64.encode(signer.token(json!({})).as_bytes()),
+                ada,
+            ),
+            ("of 30 KiB", signer.token(json!({"padding": "x".repeat(22_000)})), ada),
             ("RS256", rs256.clone(), "'corp:grace', ['reader']"),
             ("no id of a key", signer.sign(json!({"alg": "ES256"}), &valid), ada),
             ("one group as a string", signer.token(json!({"groups": "staff"})), ada),
@@ -395,7 +403,7 @@ fn sync_takes_keys_only_from_the_verified_issuer_and_a_failure_keeps_the_old_one
                 format!("HTTP/1.1 302 Found\r\nlocation: {url}/keys\r\n\r\n"),
                 "302",
             ),
-            ("/keys", page(json!({"keys": []})), "has no key"),
+            ("/keys", page(json!({"error": "busy"})), "not a JSON Web Key Set"),
             ("/keys", page("x".repeat(1 << 20).into()), "more than 512 KiB"),
         ] {
             pages.lock().unwrap().clone_from(&good);
@@ -432,5 +440,117 @@ fn sync_takes_keys_only_from_the_verified_issuer_and_a_failure_keeps_the_old_one
             String::from_utf8_lossy(&failed.stderr).contains("certificate"),
             "{failed:?}"
         );
+    });
+}
+
+#[test]
+fn other_algorithms_work_and_a_chosen_claim_names_the_user() {
+    run(async {
+        let (secured, signer) = with_issuer().await;
+        let random = &SystemRandom::new();
+        let document = EcdsaKeyPair::generate_pkcs8(&ECDSA_P384_SHA384_FIXED_SIGNING, random).unwrap();
+        let p384 = EcdsaKeyPair::from_pkcs8(&ECDSA_P384_SHA384_FIXED_SIGNING, document.as_ref(), random).unwrap();
+        let [x, y] = [1..49, 49..97].map(|range| BASE64URL_NOPAD.encode(&p384.public_key().as_ref()[range]));
+        let edwards = Ed25519KeyPair::from_seed_unchecked(&[7; 32]).unwrap();
+        let pss: Value = serde_json::from_str(include_str!("ps256.json")).unwrap();
+        secured.write_keys(&[
+            signer.public_key(),
+            json!({"kty": "EC", "crv": "P-384", "x": x, "y": y}),
+            json!({"kty": "OKP", "crv": "Ed25519", "x": BASE64URL_NOPAD.encode(edwards.public_key().as_ref())}),
+            pss["key"].clone(),
+        ]);
+        secured
+            .administer(&format!("{SET} --keys keys.json --map staff=reader"))
+            .await;
+        let token = |algorithm: &str, sign: &dyn Fn(&[u8]) -> ring::signature::Signature| {
+            let message = message(&json!({ "alg": algorithm }), &claims(json!({})));
+            format!(
+                "{message}.{}",
+                BASE64URL_NOPAD.encode(sign(message.as_bytes()).as_ref())
+            )
+        };
+        let ada = "'corp:ada', ['reader']";
+        for (token, expected) in [
+            (token("ES384", &|bytes| p384.sign(random, bytes).unwrap()), ada),
+            (token("EdDSA", &|bytes| edwards.sign(bytes)), ada),
+            (token("ES256", &|bytes| edwards.sign(bytes)), "Unauthorized"),
+            (pss["token"].as_str().unwrap().to_owned(), ada),
+        ] {
+            assert_eq!(secured.bearer_of(&token).await, expected);
+        }
+        for (groups, words) in [
+            (json!(null), "has no claim \"groups\""),
+            (json!(["other"]), "is mapped"),
+        ] {
+            let client = secured.client(
+                secured
+                    .trusting()
+                    .with_token(&signer.token(json!({ "groups": groups })))
+                    .unwrap(),
+            );
+            let refusal = client.get_status().await.unwrap_err().to_string();
+            assert!(refusal.contains(words), "{refusal}");
+        }
+
+        secured
+            .administer(&format!("{SET} --map staff=reader --user-claim email"))
+            .await;
+        let named = signer.token(json!({"email": "ada@corp.example"}));
+        assert_eq!(secured.bearer_of(&named).await, "'corp:ada@corp.example', ['reader']");
+        assert_eq!(secured.bearer_of(&signer.token(json!({}))).await, "Unauthorized");
+        let stored = kotoba_state::meta::Catalogue::load(&secured.cluster.running(1).meta.view().unwrap()).unwrap();
+        assert_eq!(
+            stored.access.issuers["corp"].options.user_claim.as_deref(),
+            Some("email")
+        );
+    });
+}
+
+#[test]
+fn a_new_key_is_fetched_when_a_token_has_it_and_a_withdrawn_one_always_ends() {
+    run(async {
+        let (secured, old, new, pages) = (Secured::closed(1).await, Signer::new(), Signer::new(), Pages::default());
+        wait_for_level(&secured.cluster).await;
+        let url = serve(&secured, pages.clone()).await;
+        let publish = |keys: Vec<Value>| {
+            let page = format!(
+                "HTTP/1.1 200 OK\r\nconnection: close\r\n\r\n{}",
+                json!({ "keys": keys })
+            );
+            pages.lock().unwrap().insert("/keys", page);
+        };
+        publish(vec![old.public_key()]);
+        let set =
+            format!("issuer set corp --url login.example --keys-url {url}/keys --audience graph --map staff=reader");
+        secured.administer(&set).await;
+        let line = "issuer sync corp --issuer-ca ca/ca.crt --user admin".split(' ');
+        let mut sync = kotoba(&secured.cluster, secured.folder.path(), line);
+        let sync = sync.env("KOTOBA_PASSWORD", password("admin")).spawn().unwrap();
+        let valid = claims(json!({"iss": "login.example"}));
+        let of_old = old.sign(json!({"alg": "ES256", "kid": "ec"}), &valid);
+        until("the first keys", || async { secured.log_in_with(&of_old).map(drop) }).await;
+
+        let began = std::time::Instant::now();
+        let mut rotated = new.public_key();
+        rotated["kid"] = "rotated".into();
+        publish([vec![json!({"kty": "oct", "kid": 7})], vec![rotated; 100]].concat());
+        let of_new = new.sign(json!({"alg": "ES256", "kid": "rotated"}), &valid);
+        assert_eq!(secured.log_in_with(&of_new).err().unwrap(), "AuthProviderTimeout");
+        until("the new key", || async { secured.log_in_with(&of_new).map(drop) }).await;
+        assert!(
+            began.elapsed().as_secs() < 45,
+            "the fetch of every minute has brought it"
+        );
+        assert!(secured.log_in_with(&of_old).is_err());
+        kill(sync);
+
+        publish(vec![json!({"kty": "EC", "crv": "P-521"})]);
+        secured
+            .assert_refused(
+                "issuer sync corp --once --issuer-ca ca/ca.crt",
+                "no key that can be used",
+            )
+            .await;
+        assert!(secured.log_in_with(&of_new).is_err());
     });
 }

@@ -244,3 +244,41 @@ fn large_statements_that_do_not_fit_side_by_side_take_turns() {
         assert!(small.site.member.peak_mib() < MEMORY_MIB);
     });
 }
+
+/// Each of these statements multiplies one small input by another.
+const MULTIPLYING: [&str; 11] = [
+    "CALL gds.graph.project.estimate(apoc.map.fromPairs([i IN range(1, 2000) | ['L' + i, {label: 'N'}]]), 'R',
+       {nodeProperties: [i IN range(1, 2000) | 'p' + i]})",
+    "CALL gds.graph.project.estimate('N', apoc.map.fromPairs([i IN range(1, 2000) | ['R' + i, {type: 'R'}]]),
+       {relationshipProperties: [i IN range(1, 2000) | 'p' + i]})",
+    "CALL apoc.export.csv.query('RETURN ' + apoc.text.join([i IN range(1, 3000) | '$s AS c' + i], ','), null,
+       {stream: true, params: {s: apoc.text.repeat('x', 1000000)}})",
+    "CALL apoc.path.expandConfig([], {relationshipFilter: apoc.text.repeat(',', 30000000)})",
+    "RETURN size(apoc.cypher.runFirstColumnMany('UNWIND range(1, 5000) AS a RETURN *',
+       apoc.map.fromPairs([[apoc.text.repeat('k', 4000000), 1]])))",
+    "WITH gds.graph.project('g', 0, null, {sourceNodeLabels: [i IN range(1, 300) | 'L' + i],
+       targetNodeLabels: null, targetNodeProperties: null,
+       sourceNodeProperties: apoc.map.fromPairs([i IN range(1, 300) | [apoc.text.repeat('p', 250) + i, 1]])}) AS g
+     UNWIND range(1, 60) AS i CALL gds.graph.filter(g.graphName + i, g.graphName, '*', '*') YIELD nodeCount RETURN count(*)",
+    "RETURN size(apoc.convert.toJson(apoc.text.repeat(apoc.text.code(1), 70000000)))",
+    "CYPHER 25 WITH vector([i IN range(1, 4096) | -128], 4096, INTEGER8) AS v
+     RETURN size(apoc.text.join([i IN range(1, 18000) | v], ''))",
+    "RETURN apoc.text.levenshteinDistance('', apoc.text.repeat('x', 80000000))",
+    "WITH apoc.text.repeat('\u{390}', 40000000) AS s RETURN apoc.text.sorensenDiceSimilarity(s, s)",
+    "WITH {a: [i IN range(1, 50000) | {a: 1}]} AS m CALL db.cdc.query('', [i IN range(1, 14) | m]) YIELD id RETURN id",
+];
+
+#[test]
+fn a_short_statement_that_multiplies_its_arguments_stays_within_the_memory() {
+    run(async {
+        let small = Small::start().await;
+        for statement in MULTIPLYING {
+            let outcome = Bolt::connect(small.site.bolt).table(statement, &BTreeMap::new());
+            let message = outcome.err().map(|failure| failure.message).unwrap_or_default();
+            let peak = small.site.member.peak_mib();
+            assert!(peak < MEMORY_MIB, "{statement}: {peak} MiB");
+            let is_bounded = ["memory", "at most"].iter().any(|words| message.contains(words));
+            assert!(message.is_empty() || is_bounded, "{statement}: {message}");
+        }
+    });
+}

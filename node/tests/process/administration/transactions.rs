@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use kotoba_graph::value::Value;
-use kotoba_harness::wait::until;
+use kotoba_harness::wait::{ensure, until};
 
 use super::{Bolt, Site, kotoba, map};
 
@@ -108,4 +108,54 @@ async fn large_transactions_commit_with_the_default_settings() {
     ] {
         assert_eq!(bolt.query(statement), rows, "{statement}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_audit_log_has_each_write_without_its_literals_and_the_outcome_of_its_transaction() {
+    let mut serve = kotoba();
+    serve
+        .env("KOTOBA_AUDIT", "writes")
+        .env("KOTOBA_AUDIT_FILE", "audit.log");
+    let site = Site::start(serve, tempfile::tempdir().unwrap()).await;
+    let mut bolt = Bolt::connect(site.bolt);
+    assert_eq!(bolt.query("CREATE (:Kept {secret: 'a value'}) RETURN 1"), "1");
+    bolt.begin();
+    assert_eq!(bolt.query("CREATE (:Lost)"), "");
+    drop(bolt);
+    let log = until("the rollback in the audit log", || async {
+        let log = std::fs::read_to_string(site.path("audit.log")).unwrap();
+        ensure(log.contains("rolled back"), || log.clone()).map(|()| log)
+    });
+    let log = log.await;
+    let lines = log
+        .lines()
+        .map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
+    let lines = Vec::from_iter(lines.filter(|line| line["database"] == "neo4j"));
+    let texts = lines
+        .iter()
+        .map(|line| line["statement"].as_str().or(line["detail"].as_str()).unwrap());
+    assert_eq!(
+        Vec::from_iter(texts),
+        [
+            "CREATE (:Kept {secret: ?}) RETURN ?",
+            "committed",
+            "CREATE (:Lost)",
+            "rolled back"
+        ]
+    );
+    assert_eq!(lines[0]["transaction"], lines[1]["transaction"]);
+    assert_ne!(lines[1]["transaction"], lines[2]["transaction"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_statement_that_loads_from_a_server_is_listed_without_its_literals() {
+    let site = with_setting("KOTOBA_QUERY_SLOW_MS", "5").await;
+    let mut loader = Bolt::connect(site.bolt);
+    loader.begin();
+    let statement =
+        "UNWIND [] AS never LOAD CSV FROM 'https://ada:PASSWORD@127.0.0.1/a.csv?sig=SIGNATURE' AS row RETURN row";
+    assert_eq!(loader.query(statement), "");
+    let listed =
+        Bolt::connect(site.bolt).query("SHOW TRANSACTIONS YIELD currentQuery WHERE currentQuery STARTS WITH 'UNWIND'");
+    assert_eq!(listed, "'UNWIND [] AS never LOAD CSV FROM ? AS row RETURN row'");
 }

@@ -27,9 +27,10 @@ pub enum Effect {
     ConstraintChange,
     Collection,
     DatabaseReplacement,
+    DatabaseCopy,
 }
 
-const NAMES: [(Effect, &str); 19] = [
+const NAMES: [(Effect, &str); 20] = [
     (Effect::Kill, "kills"),
     (Effect::KillOfAll, "kills of all members"),
     (
@@ -52,6 +53,7 @@ const NAMES: [(Effect, &str); 19] = [
     (Effect::ConstraintChange, "constraints dropped and created again"),
     (Effect::Collection, "floors raised under writes"),
     (Effect::DatabaseReplacement, "databases replaced and dropped"),
+    (Effect::DatabaseCopy, "databases limited and copied"),
 ];
 
 /// The members log these messages with the target `kotoba_paths`.

@@ -73,6 +73,39 @@ impl Events {
         });
     }
 
+    /// Fills a database to its limit, makes it read-only and copies it, each step at any member.
+    pub(super) fn copy_database(&mut self) {
+        // A collection of garbage can take the snapshot of a copy, which is then dropped.
+        const TOLERATED: &[&str] = &[code::DATABASE_FULL, code::ACCESS_MODE, code::DATABASE_NOT_FOUND];
+        const PAIRS: &str = "UNWIND range(1, 20) AS i CREATE (:Done {number: i})-[:NEXT]->(:Done {number: -i})";
+        const CONTENTS: &str =
+            "MATCH (n) OPTIONAL MATCH (n)-[r]->(m) RETURN id(n), n.number, id(r), id(m) ORDER BY id(n)";
+        let (clients, name) = (self.clients.clone(), format!("tenant{}", rand::random::<u32>()));
+        self.requests.spawn_blocking(move || {
+            let session = || Session::new(&clients, "strong").tolerating(TOLERATED);
+            let run = |statement: String| session().run(&statement, Value::Null);
+            let limits = "{maxEntities: 60, maxTransactions: 4, maxMemoryMib: 16}";
+            run(format!("CREATE DATABASE {name} OPTIONS {limits}")).ok()?;
+            run(format!("USE {name} {PAIRS}")).ok()?;
+            // Every member has counted again after this time.
+            std::thread::sleep(Duration::from_secs(2));
+            assert!(
+                run(format!("USE {name} CREATE ()")).is_err(),
+                "{name} exceeds its limit"
+            );
+            run(format!("ALTER DATABASE {name} SET ACCESS READ ONLY")).ok()?;
+            let deletion = run(format!("USE {name} MATCH (n) DETACH DELETE n"));
+            assert!(deletion.is_err(), "{name} is read-only, and has taken a write");
+            run(format!("CREATE DATABASE copy{name} AS COPY OF {name}")).ok()?;
+            let copied = run(format!("USE copy{name} {CONTENTS}")).ok()?;
+            assert_eq!(copied.len(), 40, "the copy of {name} is not whole");
+            assert_eq!(copied, run(format!("USE {name} {CONTENTS}")).ok()?);
+            run(format!("DROP DATABASE {name}")).ok()?;
+            run(format!("DROP DATABASE copy{name}")).ok()?;
+            Some(Effect::DatabaseCopy)
+        });
+    }
+
     /// The transaction also has ordinary steps, so the history shows whether its pieces are atomic and its reads are checked.
     pub(super) fn commit_in_pieces(&mut self) {
         let mut session = Session::new(&self.clients, "strong");

@@ -65,10 +65,11 @@ pub enum Event {
     ConstraintChange,
     Collection,
     DatabaseReplacement,
+    DatabaseCopy,
 }
 
 impl Event {
-    pub const ALL: [Event; 30] = [
+    pub const ALL: [Event; 31] = [
         Event::Kill,
         Event::KillOfAll,
         Event::PowerLoss,
@@ -99,6 +100,7 @@ impl Event {
         Event::ConstraintChange,
         Event::Collection,
         Event::DatabaseReplacement,
+        Event::DatabaseCopy,
     ];
 }
 
@@ -220,6 +222,7 @@ impl Events {
             Event::ConstraintChange => self.change_constraint(),
             Event::Collection => self.collect_garbage(),
             Event::DatabaseReplacement => self.replace_database(),
+            Event::DatabaseCopy => self.copy_database(),
         }
     }
 

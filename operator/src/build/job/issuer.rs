@@ -18,6 +18,10 @@ impl Jobs<'_> {
         let trusted = issuer.ca_config_map.as_ref();
         arguments.extend(trusted.map(|_| format!("--issuer-ca={ISSUER_CA_DIRECTORY}/{CA}")));
         let mut options = issuer.job.clone().unwrap_or_default();
+        // After an exit, the kubelet would delay the next fetch by up to five minutes. An older image ignores the variable.
+        options
+            .env
+            .insert("KOTOBA_RETRY_WITH_OLD_KEYS".to_owned(), "true".to_owned());
         let usual = || typed(json!({ "requests": { "cpu": "10m", "memory": "32Mi" } }));
         options.resources.get_or_insert_with(usual);
         let task = Task {

@@ -18,6 +18,8 @@ pub struct Resources {
     pub issuers: BTreeMap<String, v1::ListedIssuer>,
     /// Counts the requests that change something.
     pub changes: u32,
+    pub withholds_load: bool,
+    pub copies: Vec<v1::CopyDatabaseRequest>,
 }
 
 impl Process {
@@ -46,6 +48,7 @@ impl ResourceService for Process {
             users: security.users.values().map(listed).collect(),
             anonymous: security.policy.anonymous,
             accepts_service_accounts: security.resources.issuers.contains_key(SERVICE_ACCOUNT_ISSUER),
+            withholds_load: security.resources.withholds_load,
         }))
     }
 
@@ -57,8 +60,33 @@ impl ResourceService for Process {
                 number: resources.changes,
                 note,
                 is_online: true,
-                is_restoring: false,
+                ..Default::default()
             });
+        })
+    }
+
+    async fn copy_database(&self, request: Request<v1::CopyDatabaseRequest>) -> Answer<v1::CreateDatabaseResponse> {
+        let request = request.into_inner();
+        self.change_resources(|resources| {
+            resources.databases.push(v1::ListedDatabase {
+                name: request.name.clone(),
+                number: resources.changes,
+                note: request.note.clone(),
+                is_restoring: true,
+                ..Default::default()
+            });
+            resources.copies.push(request);
+        })
+    }
+
+    async fn set_database_limits(
+        &self,
+        request: Request<v1::SetDatabaseLimitsRequest>,
+    ) -> Answer<v1::SetDatabaseLimitsResponse> {
+        let v1::SetDatabaseLimitsRequest { name, limits } = request.into_inner();
+        self.change_resources(|resources| {
+            let mut databases = resources.databases.iter_mut();
+            databases.find(|database| database.name == name).unwrap().limits = limits;
         })
     }
 
@@ -123,10 +151,28 @@ impl IssuerService for Process {
     }
 
     async fn set_issuer(&self, request: Request<v1::SetIssuerRequest>) -> Answer<v1::SetIssuerResponse> {
-        let v1::SetIssuerRequest { issuer, keys } = request.into_inner();
+        let settings = Some(request.into_inner());
+        let request = v1::SetIssuerWithOptionsRequest {
+            settings,
+            options: None,
+        };
+        self.set_issuer_with_options(Request::new(request)).await
+    }
+
+    async fn await_key_request(&self, _: Request<v1::AwaitKeyRequestRequest>) -> Answer<v1::AwaitKeyRequestResponse> {
+        Err(Status::unimplemented("only the job of an issuer waits for this"))
+    }
+
+    async fn set_issuer_with_options(
+        &self,
+        request: Request<v1::SetIssuerWithOptionsRequest>,
+    ) -> Answer<v1::SetIssuerResponse> {
+        let v1::SetIssuerWithOptionsRequest { settings, options } = request.into_inner();
+        let v1::SetIssuerRequest { issuer, keys } = settings.unwrap();
         self.change_resources(|resources| {
             let listed = resources.issuers.entry(issuer.clone().unwrap().name).or_default();
             listed.issuer = issuer;
+            listed.options = options;
             listed.key_count += u32::from(keys.is_some());
         })
     }

@@ -98,7 +98,10 @@ impl AccessService for Process {
             source: set.source.clone(),
         };
         let users = self.database.state().secured().users.values().map(user).collect();
-        Ok(Response::new(v1::ListUsersResponse { users }))
+        Ok(Response::new(v1::ListUsersResponse {
+            users,
+            ..Default::default()
+        }))
     }
 
     async fn set_user(&self, request: Request<v1::SetUserRequest>) -> Result<Response<v1::SetUserResponse>, Status> {

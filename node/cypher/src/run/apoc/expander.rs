@@ -14,6 +14,9 @@ use crate::error::{Error, Result, quoted};
 use crate::function::entity_of;
 use crate::run::{Context, Invocation, prefetch};
 
+/// Each comma of a filter takes memory that is not counted.
+const MAX_FILTER_BYTES: usize = 64 << 10;
+
 pub struct Expander<'a> {
     context: &'a Context,
     options: Options,
@@ -239,7 +242,14 @@ impl Options {
                 .collect::<Result<_>>()
         };
         let sequence = |name| {
-            let parts = config.text(name)?.into_iter().flat_map(|text| text.split(','));
+            let text = config.text(name)?;
+            if text.is_some_and(|text| text.len() > MAX_FILTER_BYTES) {
+                return Err(call.failure(format!(
+                    "the option {name} can have at most {} KiB",
+                    MAX_FILTER_BYTES >> 10
+                )));
+            }
+            let parts = text.into_iter().flat_map(|text| text.split(','));
             Ok::<_, Error>(parts.map(str::trim))
         };
 

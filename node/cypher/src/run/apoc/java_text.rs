@@ -44,6 +44,11 @@ fn map_text(map: &Map) -> String {
     format!("{{{}}}", Vec::from_iter(texts).join(", "))
 }
 
+/// Returns about the length of a string as JSON, in which a control character takes six bytes.
+pub fn json_bytes(text: &str) -> usize {
+    text.len() + 5 * text.bytes().filter(|byte| *byte < b' ').count()
+}
+
 /// Returns a string as JSON. Java writes the digits of an escaped control character in upper case.
 pub fn json_string(text: &str) -> String {
     let mut json = String::with_capacity(text.len() + 2);

@@ -2,7 +2,7 @@
 
 use kotoba_graph::id::EntityId;
 
-use super::java_text::{KeyOrder, json_string};
+use super::java_text::{KeyOrder, json_bytes, json_string};
 use super::json_document::Document;
 use super::json_path::JsonPath;
 use super::lenient_json::to_strict_json;
@@ -156,7 +156,9 @@ impl Writer<'_> {
     fn value<'s>(&'s mut self, value: &'s Datum) -> Boxed<'s, Result<()>> {
         Box::pin(async move {
             self.context.work(1).await;
-            self.context.meter.check(self.text.len())?;
+            self.context
+                .meter
+                .check(self.text.len() + value.as_str().map_or(0, json_bytes))?;
             match value {
                 Datum::Null => self.text += "null",
                 Datum::Boolean(_) | Datum::Integer(_) => self.text += &text_of(value),
@@ -209,6 +211,7 @@ impl Writer<'_> {
         self.text.push('{');
         for (position, (key, value)) in entries.into_iter().enumerate() {
             self.text.extend((position > 0).then_some(','));
+            self.context.meter.check(self.text.len() + json_bytes(key))?;
             self.text += &format!("{}:", json_string(key));
             self.value(value).await?;
         }

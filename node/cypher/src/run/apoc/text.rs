@@ -161,6 +161,7 @@ fn compared<T>(arguments: &Arguments, compare: fn(&str, &str) -> T) -> Result<T>
             "the strings are too long to compare: each should have at most 8,000 bytes",
         ));
     }
+    arguments.meter.check(size_of::<usize>() * other.len())?;
     Ok(compare(one, other))
 }
 
@@ -169,6 +170,9 @@ fn sorensen_dice(arguments: &Arguments) -> Result<Datum> {
     let Some(language) = arguments.get(2).as_str() else {
         return Ok(Datum::Null);
     };
+    arguments
+        .meter
+        .check(4 * (arguments.text(0).len() + arguments.text(1).len()))?;
     let has_dotted_i = matches!(language.split('-').next(), Some("tr" | "az"));
     let [one, other] = [0, 1].map(|at| {
         let text = arguments.text(at).replace('i', if has_dotted_i { "İ" } else { "I" });

@@ -127,6 +127,9 @@ COLLECT { CALL gds.graph.exists(graphName) YIELD exists RETURN exists }[0]
 // Returns a property that a node has in a projection. For many nodes, `gds.graph.nodeProperty.stream` is much faster.
 COLLECT { CALL kotoba.projectedProperty(graphName, nodeId, propertyKey, nodeLabel) YIELD value RETURN value }[0]
 
+// READ kotoba.projections() :: (database :: STRING, user :: STRING, graphName :: STRING, sizeInBytes :: INTEGER)
+// Lists the projections of all databases. A user who is no admin sees only their own.
+
 // READ kotoba.projectedProperty(graphName :: STRING, nodeId :: ANY, propertyKey :: STRING,
 //   nodeLabel :: STRING) :: (value :: ANY)
 // Does the work of the function `gds.util.nodeProperty`.

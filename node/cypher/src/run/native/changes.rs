@@ -16,6 +16,7 @@ pub async fn position(call: &Invocation<'_>, request: Request) -> Result<()> {
 
 pub async fn query(call: &Invocation<'_>) -> Result<()> {
     let from = call.arguments[0].as_str().unwrap_or_default().to_owned();
+    call.context.meter.check(call.arguments[1].converted_bytes())?;
     let selectors: Option<Vec<_>> = call.arguments[1].as_elements().iter().map(Datum::to_value).collect();
     let selectors = selectors.ok_or_else(|| call.failure("a selector cannot hold a node, a relationship or a path"))?;
     let selectors = Selectors::parse(&selectors).map_err(|reason| call.failure(reason))?;

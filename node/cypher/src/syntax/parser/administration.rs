@@ -90,7 +90,7 @@ impl Parser<'_> {
         Ok(self.user_command()?.map(Administration::User))
     }
 
-    /// A command always waits, and a drop always deletes the data.
+    /// A command other than a copy always waits, and a drop always deletes the data.
     fn database_command(&mut self) -> Result<Option<DatabaseCommand>> {
         let replaces = self.eat("CREATE OR REPLACE DATABASE");
         let command = if replaces || self.eat("CREATE DATABASE") {
@@ -98,7 +98,12 @@ impl Parser<'_> {
                 name: self.database_argument()?,
                 if_not_exists: !replaces && self.eat("IF NOT EXISTS"),
                 replaces,
+                copy_of: self.behind("AS COPY OF", Self::database_argument)?,
+                options: self.behind("OPTIONS", Self::text_of_expression)?,
+                waits: !self.peek().is("NOWAIT"),
             }
+        } else if self.eat("ALTER DATABASE") {
+            self.alter_database()?
         } else if self.eat("DROP DATABASE") {
             let (name, if_exists) = (self.database_argument()?, self.eat("IF EXISTS"));
             self.eat("RESTRICT");
@@ -107,11 +112,11 @@ impl Parser<'_> {
         } else {
             return Ok(None);
         };
-        if ["TOPOLOGY", "OPTIONS", "DUMP", "CASCADE", "DEFAULT"]
+        if ["TOPOLOGY", "DUMP", "CASCADE", "DEFAULT", "SET"]
             .iter()
             .any(|word| self.peek().is(word))
         {
-            let message = "a database has only a name: leave out this clause";
+            let message = "a database has only a name, an access mode and options: leave out this clause";
             return Err(Error::administration(message).at(self.peek().offset));
         }
         if !self.eat("NOWAIT") && self.eat("WAIT") && self.peek().kind == Kind::Integer {
@@ -119,6 +124,39 @@ impl Parser<'_> {
             let _ = self.eat("SECONDS") || self.eat("SECOND") || self.eat("SEC");
         }
         Ok(Some(command))
+    }
+
+    fn alter_database(&mut self) -> Result<DatabaseCommand> {
+        let name = self.database_argument()?;
+        let if_exists = self.eat("IF EXISTS");
+        let mut is_read_only = None;
+        let mut entries = Vec::new();
+        let option_name = |this: &mut Self| {
+            let written = this.peek().text.to_owned();
+            this.name().map(|_| written)
+        };
+        loop {
+            if self.eat("SET ACCESS READ ONLY") {
+                is_read_only = Some(true);
+            } else if self.eat("SET ACCESS READ WRITE") {
+                is_read_only = Some(false);
+            } else if self.eat("SET OPTION") {
+                entries.push(format!("{}: {}", option_name(self)?, self.text_of_expression()?));
+            } else if self.eat("REMOVE OPTION") {
+                entries.push(format!("{}: null", option_name(self)?));
+            } else {
+                break;
+            }
+        }
+        if is_read_only.is_none() && entries.is_empty() && !self.peek().is("SET") {
+            return Err(self.expected("SET ACCESS, SET OPTION or REMOVE OPTION"));
+        }
+        Ok(DatabaseCommand::Alter {
+            name,
+            if_exists,
+            is_read_only,
+            options: format!("{{{}}}", entries.join(", ")),
+        })
     }
 
     /// Parses the name of a database, which may contain dots, or a parameter that holds one.

@@ -80,12 +80,14 @@ impl Parser<'_> {
     }
 
     fn text_of_options(&mut self) -> Result<Option<String>> {
-        self.behind("OPTIONS", |this| {
-            let start = this.peek().offset;
-            this.expression()?;
-            let last = this.token(this.position - 1);
-            Ok(this.text[start..last.offset + last.text.len()].to_owned())
-        })
+        self.behind("OPTIONS", Self::text_of_expression)
+    }
+
+    pub(super) fn text_of_expression(&mut self) -> Result<String> {
+        let start = self.peek().offset;
+        self.expression()?;
+        let last = self.token(self.position - 1);
+        Ok(self.text[start..last.offset + last.text.len()].to_owned())
     }
 
     /// An index of a kind, or a constraint.

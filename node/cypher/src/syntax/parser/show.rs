@@ -23,6 +23,8 @@ const SHOWN: [(&[&str], &str); 8] = [
 ];
 /// SHOW DATABASES has further columns only with YIELD.
 const DEFAULT_DATABASE_COLUMNS: usize = 13;
+/// Without YIELD, SHOW USERS has the columns of Neo4j.
+const DEFAULT_USER_COLUMNS: usize = 5;
 /// Words before INDEXES and CONSTRAINTS, each with the column that has to contain it.
 const FILTERS: [(&str, &str); 15] = [
     ("RANGE", "type"),
@@ -154,6 +156,7 @@ impl Parser<'_> {
         }
         let default_count = match builtin.name {
             "dbms.databases" => DEFAULT_DATABASE_COLUMNS,
+            "kotoba.users" => DEFAULT_USER_COLUMNS,
             _ => builtin.outputs.len(),
         };
         let shown = builtin.output_names().take(default_count).collect();

@@ -59,7 +59,7 @@ impl Attempt {
             self.changes_grant = None;
             let _grant = admission
                 .long_queries
-                .take_with_thread(client, bytes * COPIES / 2)
+                .take_with_thread(client.without_memory_limit(), bytes * COPIES / 2)
                 .await
                 .map_err(Failure::from)?;
             on_own_thread(self.write()).await
@@ -200,6 +200,7 @@ impl Attempt {
         }
         let (mutation, schema, claims) = self.mutation().await?;
         self.gateway.check_fits_into_batch(&mutation)?;
+        let _pending = self.gateway.admit_entities(&mutation, &schema).await?;
         let written = Vec::from_iter(mutation.writes.keys().cloned());
         let (mut writes, conditions, _) = to_write(
             mutation,

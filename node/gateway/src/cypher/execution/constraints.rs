@@ -53,6 +53,7 @@ impl Attempt {
             && self.gateway.schemas.level() >= LEVEL_OF_CLAIMS;
         let schema = self.gateway.schemas.get()?.for_writers;
         self.gateway.check_writable()?;
+        self.gateway.check_access(&schema.options)?;
         let mut indexing = mem::take(&mut self.changes).into_indexing(schema.clone())?;
         if self.claims_unread {
             indexing.leave_claims_to_commit();

@@ -34,12 +34,13 @@ impl Attempt {
             return Ok(run);
         }
         let limits = self.gateway.query_limits.clone();
+        let total_memory_bytes = self.gateway.statement_limit_for(self.client);
         let environment = Environment {
             statement_began: self.running().inputs.began.as_nanos().cast_signed(),
             transaction_began: self.began.as_nanos().cast_signed(),
             seed: self.running().inputs.seed,
-            total_memory_bytes: self.gateway.statement_limit_bytes(),
-            memory_bytes: limits.memory_bytes,
+            total_memory_bytes,
+            memory_bytes: limits.memory_bytes.min(total_memory_bytes),
             pool: Some(Arc::downgrade(&self.running().memory) as Weak<dyn MemoryPool>),
             // Small transactions of one moment go to one partition, and share its log entries.
             home: Slot::new(open_slot(self.began, 0)).unwrap_or(Slot::FIRST),

@@ -25,7 +25,7 @@ use tokio::time::timeout;
 
 use super::{Attempt, Inputs, Prepared, Progress};
 use crate::Gateway;
-use crate::admission::ClientId;
+use crate::admission::Client;
 use crate::cypher::activity::Activity;
 use crate::cypher::contention::Fingerprint;
 use crate::cypher::memory::StatementMemory;
@@ -90,7 +90,9 @@ impl Gateway {
                 return None;
             }
             // Each member counts as one client. The numbers of real clients begin at the other end.
-            let client = ClientId((u64::MAX - 1).saturating_sub(request.envelope.as_ref()?.from_member_id));
+            let client =
+                Client::of_connection((u64::MAX - 1).saturating_sub(request.envelope.as_ref()?.from_member_id));
+            let client = gateway.as_tenant(client);
             let result = gateway.run_here(client, &fragment, job).await?;
             (gateway.knows_vectors() || !result.has_vector_or_uuid()).then(|| message::encode(&result))
         })
@@ -99,7 +101,7 @@ impl Gateway {
     /// The future is boxed because an attempt is what starts it.
     fn run_here(
         self: &Arc<Self>,
-        client: ClientId,
+        client: Client,
         fragment: &Fragment,
         job: Job,
     ) -> BoxFuture<'static, Option<PartialResult>> {
@@ -123,6 +125,7 @@ impl Gateway {
         let statement = Arc::new(Prepared {
             plan: fragment.plan.clone(),
             text: None,
+            without_literals: Arc::default(),
             parameters: job.parameters,
             bytes: 0,
             user: None,

@@ -44,7 +44,7 @@ use super::read_set::ReadSet;
 use super::usage::Usage;
 use super::{Failure, Notification, Options, Rights, code};
 use crate::Gateway;
-use crate::admission::{ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
+use crate::admission::{Client, Grant, UNCOUNTED_BYTES, on_own_thread};
 use crate::snapshot::Snapshot;
 
 /// Parameters or changes of more bytes take milliseconds to convert, and are given a thread.
@@ -57,6 +57,8 @@ pub struct Prepared {
     pub plan: Arc<Plan>,
     /// This is kept only if the plan has a fragment, which other members plan again, or if its database may be replaced.
     pub text: Option<String>,
+    /// The text for the audit log.
+    pub without_literals: Arc<str>,
     pub parameters: BTreeMap<String, Value>,
     pub bytes: usize,
     pub user: Option<User>,
@@ -89,7 +91,7 @@ pub enum Progress {
 
 pub struct Attempt {
     gateway: Arc<Gateway>,
-    client: ClientId,
+    client: Client,
     options: Options,
     /// Whether the client has opened the transaction, and may run more statements before the commit.
     is_explicit: bool,
@@ -156,7 +158,7 @@ fn now() -> Duration {
 }
 
 impl Attempt {
-    pub fn new(gateway: Arc<Gateway>, client: ClientId, options: Options, activity: Arc<Activity>) -> Box<Self> {
+    pub fn new(gateway: Arc<Gateway>, client: Client, options: Options, activity: Arc<Activity>) -> Box<Self> {
         Box::new(Attempt {
             gateway,
             client,
@@ -542,15 +544,15 @@ impl Attempt {
         let (budget, bytes) = (&self.gateway.admission.long_queries, self.changes.bytes());
         self.changes_grant = None;
         if bytes > UNCOUNTED_BYTES {
-            self.changes_grant = Some(budget.try_take(self.client, bytes).ok_or_else(|| budget.refuse())?);
+            self.changes_grant = Some(budget.take_now(self.client, bytes)?);
         }
         Ok(())
     }
 }
 
-fn over_time() -> Failure {
+pub fn over_time() -> Failure {
     Failure::new(
         code::CLIENT_TIMED_OUT,
-        "the transaction took longer than the timeout that its client gave it",
+        "the transaction took longer than the timeout that its client gave it, or than the option transactionTimeoutMs of its database",
     )
 }

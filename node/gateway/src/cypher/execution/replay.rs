@@ -16,7 +16,6 @@ use kotoba_graph::value::{Properties, Value};
 
 use super::{Attempt, Prepared, Progress, now};
 use crate::admission::{Grant, UNCOUNTED_BYTES};
-use crate::cypher::memory::NO_CLIENT;
 use crate::cypher::read_set::ReadSet;
 use crate::cypher::{Failure, code};
 
@@ -75,12 +74,14 @@ impl Attempt {
         journal.entries.push((inputs, digest));
         // Journals take only memory that is plentiful, because a transaction can do without one.
         let budget = &self.gateway.admission.long_queries;
+        let client = self.client;
+        let is_too_large = client.memory_limit.is_some_and(|limit| journal.bytes > limit / 4);
         let fits = journal.bytes <= UNCOUNTED_BYTES
             || journal
                 .grant
-                .get_or_insert_with(|| budget.charge(NO_CLIENT, 0))
+                .get_or_insert_with(|| budget.charge(client.aside(), 0))
                 .try_resize(journal.bytes, budget.terms.capacity / 4);
-        if !fits || journal.entries.len() > MAX_STATEMENTS {
+        if !fits || is_too_large || journal.entries.len() > MAX_STATEMENTS {
             self.journal = None;
         }
     }

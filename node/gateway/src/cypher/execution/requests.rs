@@ -7,7 +7,7 @@ use futures::future::BoxFuture;
 use kotoba_cypher::{Cell, Command, Counters, ErrorKind, Handle, Reply, Request};
 use kotoba_graph::key::DatabaseId;
 use kotoba_graph::limits::shortened;
-use kotoba_graph::value::Properties;
+use kotoba_graph::value::{Properties, Value};
 use kotoba_projections::{Call, Caller};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::Actions;
@@ -16,12 +16,13 @@ use tokio::time::sleep;
 
 use super::{Attempt, Prepared, Progress, now};
 use crate::Gateway;
-use crate::admission::ClientId;
+use crate::admission::Client;
 use crate::changes::EventCursor;
 use crate::cypher::activity::Activity;
-use crate::cypher::command::actions_of;
+use crate::cypher::audit::AuditedAction;
+use crate::cypher::command::{actions_of, describe};
 use crate::cypher::contention::Fingerprint;
-use crate::cypher::import::read_csv;
+use crate::cypher::import::{read_csv, shown};
 use crate::cypher::index_options::configure;
 use crate::cypher::projections::RunningJob;
 use crate::cypher::{Failure, Options, Rights, code};
@@ -29,20 +30,33 @@ use crate::cypher::{Failure, Options, Rights, code};
 impl Attempt {
     pub(super) async fn reply_to(&mut self, request: Request) -> Result<Reply, Failure> {
         let statement = self.running().inputs.statement.clone();
-        if matches!(request, Request::OpenCsv { .. } | Request::ReadText(_)) {
+        let loaded_url = match &request {
+            Request::OpenCsv { url, .. } => Some(url),
+            Request::ReadText(request) => Some(&request.url),
+            _ => None,
+        };
+        if let Some(url) = loaded_url {
             statement.rights()?.require(&self.gateway.name, Actions::LOAD)?;
+            self.audit(&statement, AuditedAction::Load, &shown(url));
         }
         Ok(match request {
-            Request::OpenCsv { url, delimiter } => self.gateway.open_csv(&url, delimiter).await?,
+            Request::OpenCsv { url, delimiter } => self.gateway.open_csv(self.client, &url, delimiter).await?,
             Request::ReadCsv(handle) => read_csv(handle).await?,
-            Request::ReadText(request) => self.gateway.read_text(*request).await?,
+            Request::ReadText(request) => self.gateway.read_text(self.client, *request).await?,
             Request::Settings => Reply::Rows(statement.rights()?.settings()),
             Request::List(listing) => Reply::Rows(statement.rights()?.list(listing).await?),
             Request::Status => Reply::Maps(vec![(self.gateway.status)().await]),
             Request::Transactions { terminate } => {
                 // A termination must not happen twice.
                 self.journal = None;
+                if !terminate.is_empty() {
+                    self.audit(&statement, AuditedAction::Termination, &terminate.join(", "));
+                }
                 Reply::Maps(self.gateway.transactions_of_cluster(&statement, terminate).await)
+            }
+            Request::NoteExport(description) => {
+                self.audit(&statement, AuditedAction::Export, &description);
+                Reply::Done
             }
             Request::Command(command) => {
                 self.run_command(&command, &statement).await?;
@@ -114,6 +128,13 @@ impl Attempt {
         })
     }
 
+    fn audit(&self, statement: &Prepared, action: AuditedAction, detail: &str) {
+        if let Some(rights) = &statement.rights {
+            self.activity
+                .audit(&**rights, action, &statement.without_literals, detail);
+        }
+    }
+
     async fn start_job(&mut self, call: Call, statement: &Prepared) -> Result<Reply, Failure> {
         if self.gateway.database() == DatabaseId::EMPTY {
             return Err(Failure::new(
@@ -175,9 +196,25 @@ impl Attempt {
             if let Some(rights) = &statement.rights {
                 rights.require(&self.gateway.name, actions_of(command))?;
             }
-            return self.gateway.run_command(command, &statement.parameters).await;
+            let outcome = self.gateway.run_command(command, &statement.parameters).await;
+            if let Some(change) = describe(command, &statement.parameters) {
+                let detail = match &outcome {
+                    Ok(_) => change,
+                    Err(failure) => format!("failed ({}): {change}", failure.code),
+                };
+                self.audit(statement, AuditedAction::SchemaChange, &detail);
+            }
+            return outcome;
         };
-        let has_changed = statement.rights()?.administer(command, &statement.parameters).await?;
+        let mut options = Properties::new();
+        if let Some(text) = command.options() {
+            let Some(Value::Map(given)) = self.evaluate(text, statement).await?.and_then(Cell::into_value) else {
+                return Err(Failure::new(ErrorKind::Argument.code(), "OPTIONS must be a map"));
+            };
+            options = given;
+        }
+        let rights = statement.rights()?;
+        let has_changed = rights.administer(command, &statement.parameters, &options).await?;
         Ok(Counters {
             system_updates: has_changed.into(),
             ..Counters::default()
@@ -223,7 +260,7 @@ impl Prepared {
 /// Runs a statement of the member itself, which only reads. It ends early once it has so many rows.
 pub async fn read_alone(
     gateway: &Arc<Gateway>,
-    client: ClientId,
+    client: Client,
     text: &str,
     parameters: Properties,
     as_of: Option<Timestamp>,
@@ -241,6 +278,7 @@ pub async fn read_alone(
     attempt.start(Arc::new(Prepared {
         plan: planned.compiled.plan,
         text: None,
+        without_literals: planned.compiled.without_literals,
         parameters,
         bytes: 0,
         user: None,

@@ -1,6 +1,6 @@
 //! The projections and the jobs of this member, while it is the host.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 
@@ -13,10 +13,14 @@ use tokio_util::sync::CancellationToken;
 use super::resources::{Output, Resources};
 use super::{ABANDONED_AFTER, Answer, JobId, PAGE_WAIT, Question, Start};
 use crate::Gateway;
+use crate::admission::Client;
 
 /// Each job has a thread. Most of them wait for a turn, or for their clients.
 const MAX_JOBS: usize = 128;
-const MAX_JOBS_OF_A_DATABASE: usize = 64;
+/// This holds for each database and for each user.
+const MAX_JOBS_OF_A_TENANT: usize = 64;
+/// Administrators can start so many more, so that they can always list and drop projections.
+const JOBS_OF_ADMINS: usize = 8;
 
 #[derive(Default)]
 pub struct Hosting(Mutex<State>);
@@ -31,6 +35,7 @@ struct State {
 
 struct Job {
     database: u32,
+    user: String,
     cancellation: CancellationToken,
     renewed: Notify,
     rows: mpsc::Sender<Vec<Row>>,
@@ -40,6 +45,14 @@ struct Job {
 impl Hosting {
     fn state(&self) -> MutexGuard<'_, State> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Drops the projections of some users, and cancels their jobs.
+    pub(crate) fn drop_projections_of(&self, users: &BTreeSet<&str>) {
+        let state = self.state();
+        let jobs = state.jobs.values().filter(|job| users.contains(job.user.as_str()));
+        jobs.for_each(|job| job.cancellation.cancel());
+        state.store.retain_users(|user| !users.contains(user));
     }
 
     fn job(&self, id: JobId) -> Result<Arc<Job>, Error> {
@@ -144,6 +157,7 @@ impl Gateway {
         let (sender, output) = mpsc::channel(1);
         let job = Arc::new(Job {
             database,
+            user: start.caller.user.clone(),
             cancellation: CancellationToken::new(),
             renewed: Notify::new(),
             rows,
@@ -155,7 +169,11 @@ impl Gateway {
                 return Ok(Answer::Moved);
             }
             let of_database = state.jobs.values().filter(|job| job.database == database).count();
-            if state.jobs.len() >= MAX_JOBS || of_database >= MAX_JOBS_OF_A_DATABASE {
+            let is_of_user = |other: &&Arc<Job>| !job.user.is_empty() && other.user == job.user;
+            let of_tenant = of_database.max(state.jobs.values().filter(is_of_user).count());
+            let is_admin = start.caller.is_admin && !job.user.is_empty();
+            let reserve = if is_admin { JOBS_OF_ADMINS } else { 0 };
+            if state.jobs.len() >= MAX_JOBS + reserve || of_tenant >= MAX_JOBS_OF_A_TENANT + reserve {
                 return Err(Error::Unavailable(
                     "too many jobs are running: wait for some, or read their results".to_owned(),
                 ));
@@ -163,7 +181,11 @@ impl Gateway {
             state.jobs.insert(id, job.clone());
             state.store.clone()
         };
-        let resources = Resources::new(gateway, start.as_of, job.cancellation.clone(), input, sender);
+        let mut client = gateway.as_tenant(Client::NONE);
+        if !job.user.is_empty() {
+            client = client.as_user(&job.user, start.caller.is_admin);
+        }
+        let resources = Resources::new(gateway, client, start.as_of, job.cancellation.clone(), input, sender);
         tokio::spawn(end_if_abandoned(self.projections.clone(), id, job));
         let work = move || resources.finish(kotoba_projections::run(&resources, &store, &start.caller, &start.call));
         let spawned = thread::Builder::new().name("graph-algorithm".to_owned()).spawn(work);

@@ -17,9 +17,8 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use crate::Gateway;
-use crate::admission::{Budget, Grant};
+use crate::admission::{Budget, Client, Grant};
 use crate::cypher::execution::read_alone;
-use crate::cypher::memory::NO_CLIENT;
 use crate::failure::{Failure, code};
 
 /// One round of reads gives about so much, which takes a few milliseconds.
@@ -29,6 +28,9 @@ const BYTES_OF_PAGES: usize = 4 << 20;
 /// A job that still reads after so long makes the leaders keep its snapshot, and renews that as often.
 const HOLD_AFTER: Duration = Duration::from_secs(30);
 const HOLD_FOR: Duration = Duration::from_secs(300);
+const HOLD_PREFIX: &str = "projection-";
+/// The other holds of the catalogue are left to backups and exports.
+const MAX_HOLDS: usize = 16;
 
 pub enum Output {
     Page(Page),
@@ -37,6 +39,7 @@ pub enum Output {
 
 pub struct Resources {
     gateway: Arc<Gateway>,
+    client: Client,
     runtime: Handle,
     as_of: Option<Timestamp>,
     cancellation: CancellationToken,
@@ -61,14 +64,16 @@ struct Share {
 impl Resources {
     pub fn new(
         gateway: Arc<Gateway>,
+        client: Client,
         as_of: Option<Timestamp>,
         cancellation: CancellationToken,
         input: mpsc::Receiver<Vec<Row>>,
         output: mpsc::Sender<Output>,
     ) -> Self {
         Resources {
-            pages: Mutex::new(gateway.admission.buffers.charge(NO_CLIENT, 0)),
+            pages: Mutex::new(gateway.admission.buffers.charge(client, 0)),
             gateway,
+            client,
             runtime: Handle::current(),
             as_of,
             cancellation,
@@ -119,7 +124,7 @@ impl Resources {
             let meta = self.gateway.schemas.meta();
             let name = reading
                 .hold
-                .get_or_insert_with(|| format!("projection-{:016x}", rand::random::<u64>()));
+                .get_or_insert_with(|| format!("{HOLD_PREFIX}{:016x}", rand::random::<u64>()));
             let hold = Hold {
                 snapshot: reading.snapshot,
                 until_ms: meta.now_ms() + HOLD_FOR.as_millis() as u64,
@@ -129,8 +134,14 @@ impl Resources {
                 hold,
                 now_ms: meta.now_ms(),
             };
+            let holds = &self.gateway.schemas.catalogue().holds;
+            let others = holds.iter().filter(|(other, hold)| {
+                *other != name && other.starts_with(HOLD_PREFIX) && hold.until_ms > meta.now_ms()
+            });
             // Without the hold, the reads succeed as long as the snapshot is kept anyway.
-            let _ = meta.commit(&command, self.gateway.request_timeout).await;
+            if others.count() < MAX_HOLDS {
+                let _ = meta.commit(&command, self.gateway.request_timeout).await;
+            }
         }
         Ok(reading.snapshot)
     }
@@ -139,7 +150,7 @@ impl Resources {
     async fn counts_by_name(&self, statement: &str) -> Result<BTreeMap<String, usize>, Failure> {
         let rows = read_alone(
             &self.gateway,
-            NO_CLIENT,
+            Client::NONE,
             statement,
             Default::default(),
             self.as_of,
@@ -182,7 +193,7 @@ impl Host for Resources {
 
     fn open_grant(&self) -> Box<dyn kotoba_projections::Grant> {
         let budget = self.gateway.admission.algorithms.clone();
-        let grant = budget.charge(NO_CLIENT, 0);
+        let grant = budget.charge(self.client, 0);
         Box::new(Share { budget, grant })
     }
 
@@ -237,14 +248,11 @@ impl Host for Resources {
 impl kotoba_projections::Grant for Share {
     fn resize(&mut self, bytes: usize) -> Result<(), Shortage> {
         let capacity = self.budget.terms.capacity;
-        if bytes <= capacity && self.grant.try_resize(bytes, capacity) {
+        let client = self.grant.client();
+        let Err(available) = self.grant.resize_within_share(bytes) else {
             return Ok(());
-        }
-        self.budget.refuse();
-        let of_others = self.budget.usage().used - self.grant.amount();
-        Err(Shortage {
-            available: capacity.saturating_sub(of_others),
-            capacity,
-        })
+        };
+        self.budget.refuse(client, bytes.min(capacity));
+        Err(Shortage { available, capacity })
     }
 }

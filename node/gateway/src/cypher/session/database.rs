@@ -6,7 +6,7 @@ use kotoba_cypher::ErrorKind;
 use kotoba_graph::key::DatabaseId;
 use kotoba_state::meta::{Actions, SYSTEM_DATABASE, normal_database_name};
 
-use super::{Session, ended};
+use super::Session;
 use crate::Gateway;
 use crate::cypher::execution::Prepared;
 use crate::cypher::{Failure, Rights, Statement, code};
@@ -54,9 +54,14 @@ impl Session {
         self.gateway = gateway;
         self.is_on_system &= name == SYSTEM_DATABASE;
         if self.is_in_transaction() {
-            let options = self.attempt.as_ref().ok_or_else(ended)?.options();
+            self.choose_tenants(rights);
             self.metadata = self.activity()?.state().metadata.clone();
-            self.attempt = Some(self.open(options, rights).explicit());
+            let place = self.activity()?.places().of_member.take();
+            self.attempt = Some(
+                self.open(self.with_timeout_of_database(self.options), rights)
+                    .explicit(),
+            );
+            self.activity()?.places().of_member = place;
         }
         Ok(())
     }

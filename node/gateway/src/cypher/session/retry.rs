@@ -90,7 +90,7 @@ impl Session {
 
     /// The rows of committed batches are given out early if there are too many to hold.
     async fn run_batches(&mut self) -> Result<(), Failure> {
-        self.run_until_held(self.gateway.query_limits.memory_bytes / 2).await?;
+        self.run_until_held(self.held_bytes_of_batches()).await?;
         if self.last()?.summary.is_none() {
             return Ok(());
         }

@@ -1,13 +1,17 @@
-//! `CREATE DATABASE`, `DROP DATABASE` and `SHOW DATABASES`.
+//! `CREATE DATABASE`, `ALTER DATABASE`, `DROP DATABASE` and `SHOW DATABASES`.
+
+use std::sync::Arc;
 
 use kotoba_cypher::DatabaseCommand;
-use kotoba_gateway::Existing;
 use kotoba_gateway::cypher::{Failure, code};
+use kotoba_gateway::{DatabaseCopy, Existing, Gateway};
+use kotoba_graph::change::Moment;
 use kotoba_graph::limits::shortened;
+use kotoba_graph::schema::DatabaseOptions;
 use kotoba_graph::value::{Properties, Value};
-use kotoba_state::meta::{Actions, DEFAULT_DATABASE, Database, SYSTEM_DATABASE};
+use kotoba_state::meta::{Actions, DEFAULT_DATABASE, Database, SYSTEM_DATABASE, StoredSchema};
 
-use super::{database_name, endpoint_of, failure, forbidden, gateway_of};
+use super::{database_name, endpoint_of, failure, forbidden, gateway_of, invalid};
 use crate::access::Caller;
 use crate::access::table::DATABASE_COMMAND;
 
@@ -22,41 +26,111 @@ pub fn list(caller: &Caller) -> Result<Vec<Vec<Value>>, Failure> {
     let others = catalogue
         .databases
         .existing()
-        .map(|(_, row)| (row.name.as_str(), status(row)));
-    let mut listed = Vec::from_iter(others.chain([(DEFAULT_DATABASE, "online")]));
-    listed.retain(|(name, _)| caller.actions_in(name).contains(Actions::ACCESS));
-    listed.push((SYSTEM_DATABASE, "online"));
-    listed.sort_unstable();
+        .map(|(_, row)| (row.name.as_str(), status(row), &row.schema));
+    let mut listed = Vec::from_iter(others.chain([(DEFAULT_DATABASE, "online", &catalogue.schema)]));
+    listed.retain(|(name, ..)| caller.actions_in(name).contains(Actions::ACCESS));
+    let no_schema = StoredSchema::default();
+    listed.push((SYSTEM_DATABASE, "online", &no_schema));
+    listed.sort_unstable_by_key(|(name, ..)| *name);
     let home = caller.chosen_database(None);
-    Ok(listed
-        .into_iter()
-        .map(|(name, status)| vec![name.into(), status.into(), (name == home).into()])
-        .collect())
+    let row = |(name, status, schema): (&str, &str, &StoredSchema)| {
+        let options = Gateway::options_in(schema);
+        let access = if options.is_read_only {
+            "read-only"
+        } else {
+            "read-write"
+        };
+        vec![
+            name.into(),
+            status.into(),
+            (name == home).into(),
+            access.into(),
+            Value::Map(options.limits.to_map()),
+        ]
+    };
+    Ok(listed.into_iter().map(row).collect())
 }
 
-pub async fn run(caller: &Caller, command: &DatabaseCommand, parameters: &Properties) -> Result<bool, Failure> {
+pub async fn run(
+    caller: &Caller,
+    command: &DatabaseCommand,
+    parameters: &Properties,
+    options: &Properties,
+) -> Result<bool, Failure> {
     caller.require(DATABASE_COMMAND).map_err(forbidden)?;
-    let (DatabaseCommand::Create { name, .. } | DatabaseCommand::Drop { name, .. }) = command;
+    let (DatabaseCommand::Create { name, .. }
+    | DatabaseCommand::Alter { name, .. }
+    | DatabaseCommand::Drop { name, .. }) = command;
     let (name, gateway) = (database_name(name, parameters)?, gateway_of(caller)?);
-    let (caller, command) = (caller.clone(), command.clone());
+    let mut options = options.clone();
+    let source = match command {
+        DatabaseCommand::Create {
+            copy_of: Some(source), ..
+        } => Some((database_name(source, parameters)?, take_moment(&mut options)?)),
+        DatabaseCommand::Create { .. } | DatabaseCommand::Alter { .. } | DatabaseCommand::Drop { .. } => None,
+    };
+    // This refuses a wrong option before anything is changed.
+    let mut initial = DatabaseOptions::default();
+    set_limits(&mut initial, &options).map_err(invalid)?;
+    let caller = caller.clone().about(&name);
+    let command = command.clone();
+    let default = gateway.clone();
     // A client that hangs up must not keep its change out of the audit log.
     let logged = tokio::spawn(async move {
+        let mut awaited_copy = None;
         let (outcome, what) = match command {
-            DatabaseCommand::Create { replaces: true, .. } => (
-                gateway.create_database(&name, Existing::Replace).await,
-                "created or replaced",
-            ),
-            DatabaseCommand::Create { if_not_exists, .. } => {
-                let existing = if if_not_exists {
-                    Existing::Keep
-                } else {
-                    Existing::Refuse
+            DatabaseCommand::Create {
+                replaces,
+                if_not_exists,
+                waits,
+                ..
+            } => {
+                let (existing, what) = match (replaces, if_not_exists) {
+                    (true, _) => (Existing::Replace, "created or replaced"),
+                    (false, true) => (Existing::Keep, "created"),
+                    (false, false) => (Existing::Refuse, "created"),
                 };
-                (gateway.create_database(&name, existing).await, "created")
+                if let Some((source, as_of)) = source.clone() {
+                    let copy = DatabaseCopy {
+                        name: name.clone(),
+                        source,
+                        as_of,
+                        existing,
+                        note: String::new(),
+                    };
+                    let change = |own: &mut _| set_limits(own, &options).expect("the limits were checked above");
+                    let begun = gateway.begin_copy(copy, change).await;
+                    awaited_copy = begun.clone().ok().flatten().filter(|_| waits);
+                    (begun.map(|number| number.is_some()), what)
+                } else {
+                    (gateway.create_database(&name, existing, initial).await, what)
+                }
+            }
+            DatabaseCommand::Alter {
+                if_exists,
+                is_read_only,
+                ..
+            } => {
+                let what = match is_read_only {
+                    Some(true) => "altered to read-only",
+                    Some(false) => "altered to read-write",
+                    None => "altered",
+                };
+                (alter(&gateway, &name, if_exists, is_read_only, &options).await, what)
             }
             DatabaseCommand::Drop { if_exists, .. } => (gateway.drop_database(&name, if_exists).await, "dropped"),
         };
-        let detail = format!("database {} is {what}", shortened(&name));
+        let mut detail = format!("database {} is {what}", shortened(&name));
+        if let Some((source, as_of)) = &source {
+            detail += &format!(" as a copy of {}", shortened(source));
+            detail.extend(as_of.map(|moment| format!(" as of {moment}")));
+        }
+        for (option, value) in &options {
+            detail += &match value {
+                Value::Integer(number) => format!(", {option} is {number}"),
+                _ => format!(", {option} is removed"),
+            };
+        }
         match &outcome {
             Ok(false) => {}
             Ok(true) => caller.audit_change(DATABASE_COMMAND.path, &detail),
@@ -65,7 +139,52 @@ pub async fn run(caller: &Caller, command: &DatabaseCommand, parameters: &Proper
                 &format!("failed ({}): {detail}", failure.message),
             ),
         }
-        outcome
+        outcome.map(|has_changed| (has_changed, awaited_copy))
     });
-    logged.await.map_err(|panic| Failure::new(code::BROKEN, panic))?
+    let (has_changed, awaited_copy) = logged.await.map_err(|panic| Failure::new(code::BROKEN, panic))??;
+    if let Some(number) = awaited_copy {
+        default.await_copy(number).await?;
+    }
+    Ok(has_changed)
+}
+
+/// Removes the option `asOf`, which only a copy has.
+fn take_moment(options: &mut Properties) -> Result<Option<Moment>, Failure> {
+    let name = options.keys().find(|name| name.eq_ignore_ascii_case("asOf")).cloned();
+    let value = name.and_then(|name| options.remove(&name));
+    let moment = value
+        .filter(|value| *value != Value::Null)
+        .map(|value| Moment::of_value(&value));
+    moment
+        .transpose()
+        .map_err(|reason| invalid(format!("the option asOf is invalid: {reason}")))
+}
+
+async fn alter(
+    default: &Arc<Gateway>,
+    name: &str,
+    if_exists: bool,
+    is_read_only: Option<bool>,
+    limits: &Properties,
+) -> Result<bool, Failure> {
+    if name == SYSTEM_DATABASE {
+        return Err(invalid(
+            "the database system has no graph, and cannot be altered".to_owned(),
+        ));
+    }
+    let gateway = match default.open_database(name).await {
+        Err(failure) if if_exists && failure.code == code::DATABASE_NOT_FOUND => return Ok(false),
+        opened => opened?,
+    };
+    let change = |options: &mut DatabaseOptions| {
+        options.is_read_only = is_read_only.unwrap_or(options.is_read_only);
+        set_limits(options, limits).expect("the caller has checked the limits");
+    };
+    gateway.change_options(change).await
+}
+
+fn set_limits(options: &mut DatabaseOptions, limits: &Properties) -> Result<(), String> {
+    limits
+        .iter()
+        .try_for_each(|(name, value)| options.limits.set(name, value))
 }

@@ -30,11 +30,16 @@ pub async fn list(caller: &Caller, listing: Listing) -> Result<Vec<Vec<Value>>, 
 }
 
 /// Returns whether the command has changed anything.
-pub async fn run(caller: &Caller, command: &Administration, parameters: &Properties) -> Result<bool, Failure> {
+pub async fn run(
+    caller: &Caller,
+    command: &Administration,
+    parameters: &Properties,
+    options: &Properties,
+) -> Result<bool, Failure> {
     match command {
         Administration::User(command) => users::run(caller, command, parameters).await,
         Administration::Role(command) => roles::run(caller, command, parameters).await,
-        Administration::Database(command) => databases::run(caller, command, parameters).await,
+        Administration::Database(command) => databases::run(caller, command, parameters, options).await,
     }
 }
 

@@ -8,7 +8,7 @@ use kotoba_graph::limits::shortened;
 use kotoba_graph::value::{Properties, Value};
 use kotoba_state::meta::{
     ALL_DATABASES, AccessChange, Actions, BUILT_IN_ROLES, Catalogue, DEFAULT_DATABASE, Privileges, Role, RoleChange,
-    is_reserved_role,
+    check_database_name, is_reserved_role,
 };
 
 use super::{database_name, endpoint_of, failure, forbidden, gateway_of, invalid, newest_catalogue, unless};
@@ -108,7 +108,7 @@ pub async fn run(caller: &Caller, command: &RoleCommand, parameters: &Properties
                 None => vec![ALL_DATABASES.to_owned()],
                 Some(names) => names
                     .iter()
-                    .map(|name| existing_database(&catalogue, name, parameters))
+                    .map(|name| privileged_database(&catalogue, *verb, name, parameters))
                     .collect::<Result<_, _>>()?,
             };
             let roles = resolve_all(roles)?;
@@ -141,9 +141,16 @@ fn check_size(roles: &[String], others: &[String]) -> Result<(), Failure> {
     }
 }
 
-fn existing_database(catalogue: &Catalogue, name: &Argument, parameters: &Properties) -> Result<String, Failure> {
+/// Only a grant needs a database that exists. A denial can prepare for a restore, and outlasts its database.
+fn privileged_database(
+    catalogue: &Catalogue,
+    verb: PrivilegeVerb,
+    name: &Argument,
+    parameters: &Properties,
+) -> Result<String, Failure> {
     let name = database_name(name, parameters)?;
-    if name != DEFAULT_DATABASE && catalogue.databases.named(&name).is_none() {
+    let may_be_missing = verb != PrivilegeVerb::Grant && check_database_name(&name).is_ok();
+    if !may_be_missing && name != DEFAULT_DATABASE && catalogue.databases.named(&name).is_none() {
         let message = format!(
             "there is no database {:?} with a graph: create it first",
             shortened(&name)

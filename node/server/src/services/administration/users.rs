@@ -3,19 +3,35 @@
 use kotoba_cypher::{Password, UserCommand, UserSettings};
 use kotoba_gateway::cypher::Failure;
 use kotoba_graph::value::{Properties, Value};
-use kotoba_state::meta::{AccessChange, PasswordHash, Profile, Role, RoleChange, check_database_name, check_user_name};
+use kotoba_state::meta::{
+    AccessChange, Actions, Catalogue, LEVEL_OF_TENANTS, PasswordHash, Profile, Role, RoleChange, check_database_name,
+    check_user_name,
+};
 
 use super::{database_name, endpoint_of, failure, forbidden, gateway_of, invalid, newest_catalogue, unless};
-use crate::access::Caller;
 use crate::access::table::{OWN_PASSWORD, USER_COMMAND};
+use crate::access::{Caller, databases_of_user};
 
 /// Programs expect that a new user can work with the default database. The first `GRANT ROLE` takes this role away.
-const ROLE_OF_NEW_USERS: Role = Role::Writer;
+///
+/// In a cluster with several databases, a new user is probably the tenant of another one. Older clusters keep their default.
+fn role_of_new_users(catalogue: &Catalogue) -> Role {
+    if catalogue.founding_level >= LEVEL_OF_TENANTS && catalogue.databases.existing().next().is_some() {
+        Role::None
+    } else {
+        Role::Writer
+    }
+}
 
 pub async fn list(caller: &Caller) -> Result<Vec<Vec<Value>>, Failure> {
     caller.require(USER_COMMAND).map_err(forbidden)?;
-    let access = newest_catalogue(caller).await?.access;
+    let catalogue = newest_catalogue(caller).await?;
+    let access = &catalogue.access;
     let row = |name: &String| {
+        let databases = |needed| {
+            let names = databases_of_user(&catalogue, name, needed);
+            Value::List(names.into_iter().map(Value::String).collect())
+        };
         let profile = access.roles.profiles.get(name).cloned().unwrap_or_default();
         vec![
             name.as_str().into(),
@@ -23,6 +39,8 @@ pub async fn list(caller: &Caller) -> Result<Vec<Vec<Value>>, Failure> {
             false.into(),
             profile.is_suspended.into(),
             profile.home.map_or(Value::Null, Value::String),
+            databases(Actions::READING),
+            databases(Actions::WRITING),
         ]
     };
     Ok(access.users.keys().map(row).collect())
@@ -35,8 +53,8 @@ pub async fn run(caller: &Caller, command: &UserCommand, parameters: &Properties
         UserCommand::Create { .. } | UserCommand::Alter { .. } | UserCommand::Drop { .. } => USER_COMMAND,
     };
     caller.require(call).map_err(forbidden)?;
-    let access = newest_catalogue(caller).await?.access;
-    let (users, profiles) = (&access.users, &access.roles.profiles);
+    let catalogue = newest_catalogue(caller).await?;
+    let (users, profiles) = (&catalogue.access.users, &catalogue.access.roles.profiles);
     let mut of_profile = Vec::new();
     let endpoint = endpoint_of(caller);
     let hash = async |Password(password): &Password| -> Result<PasswordHash, Failure> {
@@ -70,8 +88,12 @@ pub async fn run(caller: &Caller, command: &UserCommand, parameters: &Properties
                     .then(|| RoleChange::ResetProfile { user: name.to_owned() }),
             );
             of_profile.extend(profile_changes(name, None, settings, parameters)?);
-            let change = set(name, Some(ROLE_OF_NEW_USERS), Some(hash(password).await?));
-            (change, format!("user {name}: the role is writer, the password is set"))
+            let role = role_of_new_users(&catalogue);
+            let change = set(name, Some(role), Some(hash(password).await?));
+            (
+                change,
+                format!("user {name}: the role is {}, the password is set", role.name()),
+            )
         }
         UserCommand::Alter { name, if_exists, .. } | UserCommand::Drop { name, if_exists }
             if !users.contains_key(name.resolve(parameters)?) =>

@@ -12,7 +12,7 @@ use std::task::Poll;
 use std::time::Duration;
 
 use kotoba_bolt::{Answer, HANDSHAKE_BYTES, MAGIC, Metadata, Packer, Request, Version, footprint, is_commit, is_reset};
-use kotoba_gateway::admission::{ClientId, Grant, on_own_thread};
+use kotoba_gateway::admission::{Client, Grant, on_own_thread};
 use kotoba_gateway::cypher::{Failure, Options, Session, Statement, code};
 use kotoba_graph::value::Value;
 use kotoba_state::meta::{SYSTEM_DATABASE, normal_database_name};
@@ -78,7 +78,7 @@ struct Peer {
     /// The user whose rights the present transaction has instead of those of the login.
     impersonated: Option<String>,
     requests: Requests,
-    client: ClientId,
+    client: Client,
     port: u16,
     version: Version,
     state: State,
@@ -108,7 +108,7 @@ impl<T: AsyncRead + AsyncWrite + Send + Unpin> Transport for T {}
 /// Where a connection came in.
 pub struct Accepted {
     pub handle: Arc<ConnectionHandle>,
-    pub client: ClientId,
+    pub client: Client,
     pub port: u16,
 }
 
@@ -151,6 +151,7 @@ pub async fn serve(
     };
     while !peer.state.has_ended() {
         inbox.is_logged_in = !matches!(peer.state, State::Connected | State::Greeted);
+        inbox.client = peer.client;
         let is_open = peer.session.as_ref().is_some_and(|session| !session.is_idle());
         let deadline = match (inbox.is_logged_in || peer.session.is_some(), is_open) {
             (false, _) => login_by,
@@ -163,6 +164,10 @@ pub async fn serve(
                 biased;
                 () = peer.leaving.ends_transaction() => None,
                 received = received => Some(received),
+                () = release_when_terminated(&mut peer.session) => {
+                    peer.grants.clear();
+                    continue;
+                }
             }
         } else {
             tokio::select! {
@@ -191,6 +196,15 @@ pub async fn serve(
         let _ = timeout(CLOSE_WITHIN, inbox.drain()).await;
     }
     Ok(())
+}
+
+/// Frees what a terminated transaction holds, although its client is silent.
+async fn release_when_terminated(session: &mut Option<Session>) {
+    let Some(session) = session else {
+        return std::future::pending().await;
+    };
+    session.terminated().await;
+    session.release_if_terminated();
 }
 
 async fn handshake(stream: &mut Box<dyn Transport>) -> io::Result<Version> {
@@ -395,10 +409,19 @@ impl Peer {
             admitted.await
         };
         match admitted {
-            Ok(_) | Err(Refusal::Starting) => self.state = State::Ready,
+            Ok(caller) => {
+                self.note_tenants(&caller, &caller.chosen_database(None));
+                self.state = State::Ready;
+            }
+            Err(Refusal::Starting) => self.state = State::Ready,
             Err(refusal) => return Err(refusal_failure(&self.process, &refusal)),
         }
         Ok(())
+    }
+
+    /// A message is counted before its database is known, so it counts for the tenants of the previous transaction.
+    fn note_tenants(&mut self, caller: &Caller, database: &str) {
+        self.client = caller.client_in(self.client.connection, database);
     }
 
     async fn admit(&mut self, call: Call) -> Result<Caller, Failure> {
@@ -522,6 +545,7 @@ impl Peer {
         let database = caller.chosen_database(metadata::text(extra, "db"));
         let (session, out) = self.session_and_outbox()?;
         out.keep_alive_during(session.use_database(&database, caller)).await?;
+        self.note_tenants(caller, &database);
         self.database = database;
         Ok(())
     }

@@ -6,7 +6,7 @@ use std::io;
 use std::sync::Arc;
 
 use kotoba_bolt::{Dechunker, Piece, is_reset};
-use kotoba_gateway::admission::{Budget, ClientId, Grant, UNCOUNTED_BYTES};
+use kotoba_gateway::admission::{Budget, Client, Grant, UNCOUNTED_BYTES};
 use kotoba_gateway::cypher::{Failure, code};
 use kotoba_proto::MAX_MESSAGE_BYTES;
 use tokio::io::{AsyncRead, AsyncReadExt};
@@ -30,7 +30,7 @@ pub struct Message {
 
 pub struct Inbox<R> {
     stream: R,
-    client: ClientId,
+    pub client: Client,
     buffers: Arc<Budget>,
     pub is_logged_in: bool,
     input: Box<[u8]>,
@@ -40,7 +40,7 @@ pub struct Inbox<R> {
 }
 
 impl<R: AsyncRead + Unpin> Inbox<R> {
-    pub fn new(stream: R, client: ClientId, buffers: Arc<Budget>) -> Self {
+    pub fn new(stream: R, client: Client, buffers: Arc<Budget>) -> Self {
         Inbox {
             stream,
             client,
@@ -118,7 +118,7 @@ impl<R: AsyncRead + Unpin> Inbox<R> {
 
 impl Message {
     /// Bolt does not announce a length, so the budget is asked each time the buffer doubles.
-    fn extend(&mut self, bytes: &[u8], client: ClientId, buffers: &Arc<Budget>) -> Result<(), Failure> {
+    fn extend(&mut self, bytes: &[u8], client: Client, buffers: &Arc<Budget>) -> Result<(), Failure> {
         let length = self.bytes.len() + bytes.len();
         let limit = (buffers.terms.capacity / 2).clamp(MAX_MESSAGE_BYTES, LARGEST_MESSAGE_BYTES);
         if length > limit {
@@ -130,7 +130,7 @@ impl Message {
         if length > self.bytes.capacity().max(UNCOUNTED_BYTES) {
             let capacity = length.next_power_of_two().min(limit);
             self.grant = None;
-            self.grant = Some(buffers.try_take(client, capacity).ok_or_else(|| buffers.refuse())?);
+            self.grant = Some(buffers.take_now(client, capacity)?);
             self.bytes.reserve_exact(capacity - self.bytes.len());
         }
         self.bytes.extend(bytes);

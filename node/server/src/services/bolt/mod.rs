@@ -18,7 +18,7 @@ use std::sync::Arc;
 use axum::Router;
 use futures::StreamExt;
 use futures::future::{BoxFuture, Either, select};
-use kotoba_gateway::admission::ClientId;
+use kotoba_gateway::admission::Client;
 use kotoba_gateway::cypher::{Failure, Session, code};
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
@@ -37,7 +37,7 @@ use crate::member::{NO_MAJORITY, Process};
 use crate::metrics::Metrics;
 
 /// The connections of each port are numbered by themselves.
-pub(super) const BOLT_CLIENTS: u64 = ClientId::BOLT;
+pub(super) const BOLT_CLIENTS: u64 = Client::BOLT;
 
 /// What all Bolt connections of a process share.
 #[derive(Clone)]
@@ -107,7 +107,7 @@ impl Bolt {
                 return Ok(());
             }
             let handle = stream.connect_info();
-            let client = ClientId(BOLT_CLIENTS | handle.id);
+            let client = Client::of_connection(BOLT_CLIENTS | handle.id);
             connection::serve(Box::new(stream), Accepted { handle, client, port }, self).await
         })
     }
@@ -121,7 +121,7 @@ impl Bolt {
 }
 
 /// Fails while the member starts.
-pub(super) fn open_session(process: &Process, client: ClientId) -> Result<Session, Failure> {
+pub(super) fn open_session(process: &Process, client: Client) -> Result<Session, Failure> {
     let running = process
         .running()
         .ok_or_else(|| Failure::new(code::UNAVAILABLE, process.why_not_running()))?;

@@ -14,7 +14,7 @@ use axum::http::{HeaderName, Method, StatusCode, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use kotoba_gateway::admission::ClientId;
+use kotoba_gateway::admission::Client;
 use kotoba_state::meta::MemberState;
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
@@ -142,10 +142,10 @@ impl Web {
     }
 
     /// Counts the connection among those of clients; none where there are too many.
-    fn client(&self, request: &Request) -> Option<ClientId> {
+    fn client(&self, request: &Request) -> Option<Client> {
         let connection = connection(request);
         let is_counted = self.clients == BOLT_CLIENTS || self.metrics.client_connections.adopt(connection);
-        is_counted.then_some(ClientId(self.clients | connection.id))
+        is_counted.then_some(Client::of_connection(self.clients | connection.id))
     }
 
     fn forbid(&self, request: &Request, reason: &str) -> Response {

@@ -128,16 +128,21 @@ pub async fn of_statement(call: &Invocation<'_>, config: Config<'_>) -> Result<(
     while let Some(rows) = pages.next().await? {
         for row in rows {
             let mut cells = Vec::new();
+            // Many columns can share one large value, so the cells count as they are made.
+            let mut charge = call.context.meter.open();
             for value in names.iter().filter_map(|name| row.get(name)) {
                 progress.properties += usize::from(!value.is_entity());
-                cells.push(match value {
+                let cell = match value {
                     Datum::Null => dialect.missing(),
                     Datum::List(_) | Datum::Map(_) | Datum::Node(_) | Datum::Edge(_) | Datum::Path(_) => {
                         Some(writer.value(value).await?)
                     }
                     _ => Some(json::cell(value)),
-                });
+                };
+                charge.add(cell.as_ref().map_or(0, String::len))?;
+                cells.push(cell);
             }
+            drop(charge);
             progress.write(&dialect.line(cells))?;
             progress.rows += 1;
             if progress.has_full_batch() {

@@ -7,7 +7,7 @@ use super::source::Source;
 use crate::datum::{Datum, Map, Path};
 use crate::error::Result;
 use crate::function::field_of_point;
-use crate::run::apoc::java_text::{KeyOrder, json_string as quoted};
+use crate::run::apoc::java_text::{KeyOrder, json_bytes, json_string as quoted};
 use crate::run::apoc::literal::list_of;
 use crate::run::apoc::options::Config;
 use crate::run::apoc::subgraph::Element;
@@ -104,9 +104,11 @@ impl<'a> Writer<'a> {
     pub fn value<'s>(&'s mut self, value: &'s Datum) -> Boxed<'s, Result<String>> {
         Box::pin(async move {
             self.context.work(1).await;
+            self.context.meter.check(value.as_str().map_or(0, json_bytes))?;
             match value {
                 Datum::List(list) => Ok(list_of(self.all(list).await?)),
                 Datum::Map(map) => {
+                    self.context.meter.check(map.keys().map(|key| json_bytes(key)).sum())?;
                     let entries = KeyOrder::Fitted.entries(map);
                     let values = Vec::from_iter(entries.iter().map(|(_, value)| (*value).clone()));
                     let texts = self.all(&values).await?;

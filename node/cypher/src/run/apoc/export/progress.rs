@@ -6,9 +6,9 @@ use std::time::Duration;
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::meter::Charge;
-use crate::run::Invocation;
 use crate::run::apoc::options::Config;
 use crate::run::apoc::subgraph::Element;
+use crate::run::{Invocation, Request};
 
 const DEFAULT_BATCH_SIZE: i64 = 20_000;
 
@@ -38,6 +38,8 @@ pub fn size_option(call: &Invocation<'_>, config: Config, name: &str, default: i
 
 impl<'a> Progress<'a> {
     pub async fn in_one_row(call: &'a Invocation<'a>, source: String) -> Self {
+        let description = format!("{} of {source}", call.builtin.name);
+        call.context.ask(Request::NoteExport(description)).await;
         Progress {
             call,
             source,

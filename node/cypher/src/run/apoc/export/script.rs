@@ -21,6 +21,8 @@ use crate::run::native::creating_statement;
 
 const IMPORT_LABEL: &str = "`UNIQUE IMPORT LABEL`";
 const IMPORT_ID: &str = "`UNIQUE IMPORT ID`";
+/// The cleanup has one statement for each batch. That takes about so much, with its copy.
+const BYTES_OF_A_REMOVAL: usize = 320;
 const IMPORT_RELATIONSHIP_ID: &str = "`UNIQUE IMPORT ID REL`";
 const IMPORT_CONSTRAINT: &str = "UNIQUE_IMPORT_NAME";
 const DEFAULT_ROWS_OF_A_STATEMENT: i64 = 20;
@@ -298,6 +300,8 @@ pub async fn of_graph(call: &Invocation<'_>, config: Config<'_>, source: &Source
             progress.count(element);
         }
     }
-    let cleanup = script.cleanup(progress.batch_size.unwrap_or(usize::MAX));
+    let batch_size = progress.batch_size.unwrap_or(usize::MAX);
+    progress.reserve((script.nodes_without_key + script.relationships_with_id) / batch_size * BYTES_OF_A_REMOVAL)?;
+    let cleanup = script.cleanup(batch_size);
     progress.give(script.take_columns(cleanup)).await
 }

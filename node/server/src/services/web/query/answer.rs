@@ -7,7 +7,7 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use kotoba_cypher::{Cell, Counters, Description};
-use kotoba_gateway::admission::{Budget, ClientId, Grant, UNCOUNTED_BYTES};
+use kotoba_gateway::admission::{Budget, Client, Grant, UNCOUNTED_BYTES};
 use kotoba_gateway::cypher::{Failure, Notification, Summary, code};
 use kotoba_proto::MAX_MESSAGE_BYTES;
 use kotoba_state::ids::Timestamp;
@@ -23,7 +23,7 @@ pub struct Answer {
     format: Format,
     /// An object that is not closed yet.
     text: Vec<u8>,
-    client: ClientId,
+    client: Client,
     buffers: Arc<Budget>,
     grant: Option<Grant>,
     /// The text may reach this length before the budget is asked again.
@@ -31,7 +31,7 @@ pub struct Answer {
 }
 
 impl Answer {
-    pub fn new(format: Format, client: ClientId, buffers: Arc<Budget>) -> Self {
+    pub fn new(format: Format, client: Client, buffers: Arc<Budget>) -> Self {
         Answer {
             format,
             text: b"{".into(),

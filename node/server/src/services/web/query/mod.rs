@@ -17,7 +17,7 @@ use axum::extract::{Path, Request, State};
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodRouter, post};
-use kotoba_gateway::admission::ClientId;
+use kotoba_gateway::admission::Client;
 use kotoba_gateway::cypher::{Failure, Session, code};
 use kotoba_state::meta::normal_database_name;
 use serde::Deserialize;
@@ -113,7 +113,7 @@ pub fn failed(web: &Web, failure: &Failure) -> Response {
 /// The caller of a request, and the session that it continues or begins.
 struct Entered {
     caller: Caller,
-    client: ClientId,
+    client: Client,
     open: Open,
 }
 
@@ -125,6 +125,7 @@ async fn enter(web: &Web, named: &Named, request: &mut Request) -> Result<Entere
         return Err(Failure::new(code::UNAVAILABLE, "this member is stopping"));
     }
     let database = normal_database_name(&named.database);
+    let client = caller.client_in(client.connection, &database);
     let open = match &named.transaction {
         Some(id) => web.transactions.take(caller.name(), &database, id)?,
         None => {
@@ -189,7 +190,7 @@ async fn perform(
         session.use_database(&database, &acting).await?;
     }
     if action == Action::Begin {
-        web.transactions.check_room()?;
+        web.transactions.check_room(caller.name())?;
         session.begin(asked.options, &acting)?;
     }
     if asked.statement.text.trim().is_empty() && action == Action::Run {

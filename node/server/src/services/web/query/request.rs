@@ -7,7 +7,7 @@ use axum::body::Body;
 use axum::extract::Request;
 use axum::http::header;
 use http_body_util::BodyExt;
-use kotoba_gateway::admission::{Admission, ClientId, Grant, UNCOUNTED_BYTES, on_own_thread};
+use kotoba_gateway::admission::{Admission, Client, Grant, UNCOUNTED_BYTES, on_own_thread};
 use kotoba_gateway::cypher::{Failure, Options, Statement, code};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::value::{Properties, Value};
@@ -57,7 +57,7 @@ type Decode<T> = fn(&[u8], Format, Option<Grant>) -> Result<T, Failure>;
 
 pub async fn read<T: Send + 'static>(
     request: Request,
-    client: ClientId,
+    client: Client,
     admission: &Admission,
     decode: Decode<T>,
 ) -> Result<T, Failure> {
@@ -84,7 +84,7 @@ pub async fn read<T: Send + 'static>(
     }
 }
 
-async fn receive(mut body: Body, client: ClientId, admission: &Admission) -> Result<(Vec<u8>, Option<Grant>), Failure> {
+async fn receive(mut body: Body, client: Client, admission: &Admission) -> Result<(Vec<u8>, Option<Grant>), Failure> {
     let (mut bytes, mut grant, buffers) = (Vec::new(), None, &admission.buffers);
     while let Some(frame) = body.frame().await {
         let data = frame.map_err(invalid)?.into_data().unwrap_or_default();
@@ -97,7 +97,7 @@ async fn receive(mut body: Body, client: ClientId, admission: &Admission) -> Res
         if length > bytes.capacity().max(UNCOUNTED_BYTES) {
             let capacity = length.next_power_of_two();
             drop(grant.take());
-            grant = Some(buffers.try_take(client, capacity).ok_or_else(|| buffers.refuse())?);
+            grant = Some(buffers.take_now(client, capacity)?);
             bytes.reserve_exact(capacity - bytes.len());
         }
         bytes.extend(data);

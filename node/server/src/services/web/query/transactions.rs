@@ -9,8 +9,8 @@ use kotoba_gateway::cypher::{Failure, Session, code};
 use tokio::time::{Instant, sleep};
 
 const IDLE_WITHIN: Duration = Duration::from_secs(60);
-const LOOK_EVERY: Duration = Duration::from_secs(5);
-/// These transactions outlive their connections, so the share of a connection does not bound them. The rest is left to Bolt.
+const LOOK_EVERY: Duration = Duration::from_millis(500);
+/// These transactions outlive their connections, so the share of a connection does not bound them. Each user may leave so many waiting.
 const MAX_WAITING: usize = 750;
 pub const NOT_FOUND: &str = "Neo.ClientError.Transaction.TransactionNotFound";
 
@@ -30,12 +30,15 @@ type Waiting = HashMap<(String, String, String), (Open, Instant)>;
 pub struct Transactions(Mutex<Waiting>);
 
 impl Transactions {
-    pub(super) fn check_room(&self) -> Result<(), Failure> {
-        if self.waiting().len() < MAX_WAITING {
+    pub(super) fn check_room(&self, user: &str) -> Result<(), Failure> {
+        let waiting = self.waiting();
+        let own = waiting
+            .iter()
+            .filter(|((owner, ..), (open, _))| owner == user && !open.session.is_terminated());
+        if own.count() < MAX_WAITING {
             return Ok(());
         }
-        let message =
-            "too many transactions over HTTP are open on this member: commit or roll back each that you begin";
+        let message = "this user has too many transactions over HTTP open on this member: commit or roll back each that you begin";
         Err(Failure::new(code::TOO_MANY_TRANSACTIONS, message))
     }
 
@@ -62,7 +65,10 @@ impl Transactions {
     pub async fn expire(&self) -> Infallible {
         loop {
             sleep(LOOK_EVERY).await;
-            self.waiting().retain(|_, (_, expires)| Instant::now() < *expires);
+            self.waiting().retain(|_, (open, expires)| {
+                open.session.release_if_terminated();
+                Instant::now() < *expires
+            });
         }
     }
 

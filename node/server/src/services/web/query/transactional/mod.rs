@@ -190,7 +190,7 @@ impl Runner<'_> {
         // A statement that is its own transaction is repeated after a conflict, and may have CALL IN TRANSACTIONS.
         let is_alone = action == Action::Run && matches!(statements.as_slice(), [(_, Wanted { graph: false, .. })]);
         if action == Action::Begin {
-            self.web.transactions.check_room()?;
+            self.web.transactions.check_room(self.acting.name())?;
         }
         if matches!(action, Action::Begin | Action::Run) && !is_alone {
             self.session.begin(self.options, &*self.acting)?;

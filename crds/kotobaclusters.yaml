@@ -404,6 +404,11 @@ spec:
                           maxItems: 64
                           minItems: 1
                           type: array
+                        load:
+                          description: |-
+                            Whether those resources may set spec.load to true, which lets their users read the import files of all namespaces.
+                            Default false.
+                          type: boolean
                         name:
                           description: The name of the namespace.
                           maxLength: 63
@@ -1155,6 +1160,14 @@ spec:
                     enum:
                     - Cypher5
                     - Cypher25
+                    - null
+                    nullable: true
+                    type: string
+                  defaultPlacement:
+                    description: 'Placement of a new database whose creation names none: Spread or Together. Default Spread.'
+                    enum:
+                    - Spread
+                    - Together
                     - null
                     nullable: true
                     type: string

@@ -24,6 +24,8 @@ pub enum Part {
     Members,
     /// What writes cost after three members have become five, also with one partition, and three again
     Scaling,
+    /// The estimated capacity for the writes of 64 databases with each placement, on three, five and nine members
+    Tenants,
     /// The estimated capacity of five members with five copies, and of three members with two read replicas
     Copies,
     /// The time and disk space of a first load, and reads with a small cache, compared with Neo4j
@@ -62,13 +64,14 @@ pub enum Part {
 
 impl Part {
     /// These parts are measured by default. The page has its sections in this order.
-    pub const DEFAULT: [Part; 21] = [
+    pub const DEFAULT: [Part; 22] = [
         Part::Workload,
         Part::Writes,
         Part::Applications,
         Part::Restart,
         Part::Members,
         Part::Scaling,
+        Part::Tenants,
         Part::Copies,
         Part::FirstLoad,
         Part::BeyondMemory,
@@ -103,6 +106,7 @@ impl Part {
             Part::Algorithms => Some(algorithms::NEO4J_VERSION),
             Part::Members
             | Part::Scaling
+            | Part::Tenants
             | Part::Copies
             | Part::Creates
             | Part::Failover
@@ -137,6 +141,7 @@ impl Part {
             Part::Restart => workload::restart::measure(settings).await,
             Part::Members => workload::members::measure(settings).await,
             Part::Scaling => workload::scaling::measure(settings).await,
+            Part::Tenants => workload::tenants::measure(settings).await,
             Part::Copies => workload::copies::measure(settings).await,
             Part::FirstLoad => workload::first_load::measure(settings).await,
             Part::BeyondMemory => workload::beyond_memory::measure(settings).await,

@@ -1,5 +1,6 @@
 //! Clients that ask too much of one member, call by call, as a program with generated stubs does.
 
+use std::sync::LazyLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
@@ -8,7 +9,9 @@ use futures::future::try_join_all;
 use kotoba_proto::cluster::endpoint;
 use kotoba_proto::error::detail_of;
 use kotoba_proto::v1::error_detail::Kind;
-use kotoba_proto::v1::{Cypher, ExecuteOperationRequest, ExecuteQueryRequest, FindNodes, Query, Traverse, query};
+use kotoba_proto::v1::{
+    Cypher, ExecuteOperationRequest, ExecuteQueryRequest, FindNodes, Operation, Query, Traverse, query,
+};
 use tonic::client::Grpc;
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic::transport::Channel;
@@ -21,6 +24,11 @@ const QUERY: &str = "/kotoba.v1.ClusterService/ExecuteQuery";
 const OPERATION: &str = "/kotoba.v1.ClusterService/ExecuteOperation";
 const RUNAWAY: &str = "MATCH (a), (b), (c) WHERE id(a) + id(b) < id(c) RETURN count(*)";
 const AFTER_A_REFUSAL: Duration = Duration::from_millis(100);
+/// A hundred clients that encoded 16 MB more often would need more than one processor, and would never finish sending a batch.
+const AFTER_A_REFUSED_BATCH: Duration = Duration::from_secs(5);
+
+/// Drawing its random texts takes longer than sending it.
+static BATCH: LazyLock<Vec<Operation>> = LazyLock::new(|| nodes(1_000, 16_000));
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Greed {
@@ -72,10 +80,17 @@ impl Greed {
         let channels = Vec::from_iter((0..connections.unwrap_or(own_number)).map(|_| endpoint.connect_lazy()));
         let client = async |number: u64| -> Result<()> {
             let channel = &channels[number as usize % channels.len()];
+            let pause = if self == Greed::Batches {
+                AFTER_A_REFUSED_BATCH
+            } else {
+                AFTER_A_REFUSAL
+            };
             loop {
                 match self.once(channel.clone(), start, messages).await {
                     Ok(()) => {}
-                    Err(status) if is_overload(&status) => tokio::time::sleep(AFTER_A_REFUSAL).await,
+                    Err(status) if is_overload(&status) => {
+                        tokio::time::sleep(pause.mul_f64(rand::random_range(0.5..1.5))).await
+                    }
                     Err(status) => bail!("{}: {status}", self.row().0),
                 }
             }
@@ -95,7 +110,7 @@ impl Greed {
                     channel,
                     OPERATION,
                     ExecuteOperationRequest {
-                        operations: nodes(1_000, 16_000),
+                        operations: BATCH.clone(),
                         ..Default::default()
                     },
                 )

@@ -87,6 +87,32 @@ impl Mix {
         for address in addresses.iter().cycle().take(load.clients.into()) {
             connections.push((address.clone(), Mutex::new(Bolt::connect(address).await?)));
         }
+        Mix::with_connections(connections, load, level).await
+    }
+
+    /// Gives the databases to the clients in turn. Each client connects where a routing driver would write.
+    pub async fn connect_routed(
+        router: &str,
+        databases: impl Iterator<Item = String> + Clone,
+        load: Load,
+    ) -> Result<Arc<Self>> {
+        let mut routing = Bolt::connect(router).await?;
+        let mut connections = Vec::new();
+        for (number, database) in databases.cycle().take(load.clients.into()).enumerate() {
+            let writers = routing.writers(router, &database).await?;
+            let address = &writers[number % writers.len()];
+            let mut bolt = Bolt::connect(address).await?;
+            bolt.database = Some(database);
+            connections.push((address.clone(), Mutex::new(bolt)));
+        }
+        Mix::with_connections(connections, load, None).await
+    }
+
+    async fn with_connections(
+        mut connections: Vec<(String, Mutex<Bolt>)>,
+        load: Load,
+        level: Option<&'static str>,
+    ) -> Result<Arc<Self>> {
         let count = "MATCH (:User) RETURN count(*)";
         let users = connections[0].1.get_mut().statement(count, "user", 0.into()).await?;
         Ok(Arc::new(Mix {
@@ -172,7 +198,9 @@ impl Work for Mix {
             match answer {
                 // Neo4j leaves it to the client to repeat a statement. A connection takes no further statement after a failure.
                 Err(error) if error.to_string().contains("DeadlockDetected") => {
+                    let database = connection.database.take();
                     *connection = Bolt::connect(address).await.map_err(|error| error.to_string())?;
+                    connection.database = database;
                 }
                 answer => return answer.map(drop).map_err(|error| error.to_string()),
             }

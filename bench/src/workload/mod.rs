@@ -9,6 +9,7 @@ mod mix;
 pub mod restart;
 pub mod scaling;
 pub mod stored;
+pub mod tenants;
 mod timings;
 pub mod writes;
 

@@ -113,6 +113,17 @@ spec:
                 nullable: true
                 pattern: ^[a-z0-9][-a-z0-9.]+[a-z0-9]$
                 type: string
+              placement:
+                description: |-
+                  Together keeps the database in one partition, which makes its writes cheaper on more than three members. Spread divides
+                  it among all partitions. It cannot be changed. Default: that of the source of a copy, or else the cluster's
+                  spec.config.defaultPlacement.
+                enum:
+                - Spread
+                - Together
+                - null
+                nullable: true
+                type: string
             required:
             - cluster
             type: object
@@ -182,6 +193,8 @@ spec:
           rule: '(has(self.spec.name) ? self.spec.name : self.metadata.name) == (has(oldSelf.spec.name) ? oldSelf.spec.name : oldSelf.metadata.name)'
         - message: 'spec.copyOf cannot be changed: create another KotobaDatabase'
           rule: has(self.spec.copyOf) == has(oldSelf.spec.copyOf) && (!has(self.spec.copyOf) || self.spec.copyOf == oldSelf.spec.copyOf)
+        - message: 'spec.placement cannot be changed: create another KotobaDatabase with spec.copyOf'
+          rule: has(self.spec.placement) == has(oldSelf.spec.placement) && (!has(self.spec.placement) || self.spec.placement == oldSelf.spec.placement)
     served: true
     storage: true
     subresources:

@@ -39,11 +39,29 @@ impl Gateway {
             let client = self.as_tenant_with(client, &options);
             let place = self.take_transaction_place(&options);
             let _place = place.map_err(|busy| OperationError::Transient(busy.to_string()))?;
-            match self.execute_as(Class::Short(client), &request).await {
+            let grant = match client.memory_limit.filter(|_| !request.fits_together()) {
+                Some(limit) => Some(Box::pin(self.take_within_limit(client, &request, limit)).await?),
+                None => None,
+            };
+            let outcome = self.execute_as(Class::Short(client), &request).await;
+            drop(grant);
+            match outcome {
                 Err(OperationError::Long) => Box::pin(self.execute_long(client, request)).await,
                 settled => settled,
             }
         })
+    }
+
+    /// Counts a large request against its database's `maxMemoryMib`, which only the budget of long queries knows.
+    async fn take_within_limit(
+        &self,
+        client: Client,
+        request: &OperationRequest,
+        limit: usize,
+    ) -> Result<Grant, OperationError> {
+        let bytes = request.sizes.iter().sum::<usize>() * COPIES;
+        let grant = self.admission.long_queries.take(client, bytes.min(limit)).await;
+        grant.map_err(|busy| OperationError::Transient(busy.to_string()))
     }
 
     async fn execute_long(

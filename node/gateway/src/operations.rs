@@ -9,6 +9,7 @@ use kotoba_graph::id::Slot;
 use kotoba_graph::operation::{
     Batch, Condition, ConditionKind, Error as GraphError, Mutation, Operation, OperationResult, Step, Write,
 };
+use kotoba_graph::placement::DatabaseSlots;
 use kotoba_graph::read::Read;
 use kotoba_graph::receipt::{Outcome as ReceiptOutcome, RequestId};
 use kotoba_graph::record::Format;
@@ -53,7 +54,7 @@ pub struct OperationRequest {
 }
 
 impl OperationRequest {
-    fn fits_together(&self) -> bool {
+    pub(crate) fn fits_together(&self) -> bool {
         self.sizes.iter().sum::<usize>() <= MAX_BYTES_TOGETHER
     }
 }
@@ -149,7 +150,7 @@ impl Gateway {
             let ids = self.ids_for(request, None).await?;
             return self.execute_anew(class, request, &ids, None).await;
         };
-        let home = number.id.home(&request.operations, number.home);
+        let home = self.slots().fold(number.id.home(&request.operations, number.home));
         let place = Place {
             key: number.id.key(home),
             number,
@@ -227,12 +228,15 @@ impl Gateway {
         self.check_takes_operations()?;
         let (operations, partitions) = (&request.operations, self.coordinator.partitions());
         let wanted = operations.iter().filter(|operation| operation.creates()).count() as u64;
-        let spare = match wanted == 0 || request.fits_together() {
+        let has_home = self.slots() != DatabaseSlots::ALL;
+        let spare = match wanted == 0 || has_home || request.fits_together() {
             true => 0,
             false => wanted + spread::SPARE_SEQUENCES * partitions.all().len() as u64,
         };
         let taken = self.take_sequences(wanted + spare).await;
         let taken = taken.map_err(|error| OperationError::Transient(error.to_string()))?;
+        // A receipt can name only one slot for the new nodes, or none if each has that of its sequence.
+        let slot = slot.or_else(|| has_home.then(|| self.slots().node_id(taken.start).slot()));
         let sequences = match spare {
             0 => taken.collect(),
             _ => spread::sequences(operations, &request.sizes, taken, |id| {
@@ -347,7 +351,7 @@ impl Gateway {
         locks: &mut Option<Locks>,
     ) -> Result<Timestamp, CommitError> {
         if writes.size_bytes() > MAX_BYTES_AT_ONCE && self.schemas.level() >= LEVEL_OF_LARGE_TRANSACTIONS {
-            transaction.allow_pieces(0);
+            self.allow_pieces(&mut transaction, 0);
         }
         match locks {
             Some(locks) => Box::pin(commit_under(locks, transaction, writes)).await,

@@ -14,6 +14,7 @@ use std::time::Duration;
 use std::vec;
 
 use kotoba_graph::key;
+use kotoba_graph::placement::Placement;
 use kotoba_graph::query::{
     Candidate, Cursor, Error as GraphError, OrderBy, Plan, Position, Query, Row, Terms, row_bytes,
 };
@@ -59,6 +60,8 @@ pub struct QueryLimits {
     /// A statement without the prefix `CYPHER` has this version.
     pub default_language: kotoba_cypher::Language,
     pub neo4j_version: crate::Neo4jVersion,
+    /// A new database has this placement unless its creation names one.
+    pub default_placement: Placement,
 }
 
 impl Default for QueryLimits {
@@ -71,6 +74,7 @@ impl Default for QueryLimits {
             remote_cache: true,
             default_language: kotoba_cypher::Language::default(),
             neo4j_version: crate::Neo4jVersion::default(),
+            default_placement: Placement::default(),
             slow: Some(Duration::from_secs(1)),
         }
     }

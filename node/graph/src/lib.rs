@@ -31,6 +31,7 @@ pub mod limits;
 pub mod local;
 pub mod operation;
 pub mod pick;
+pub mod placement;
 pub mod query;
 pub mod quoting;
 pub mod read;

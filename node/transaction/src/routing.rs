@@ -11,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use kotoba_graph::id::Slot;
 use kotoba_graph::key::index::{self, follow_their_entities, follows_its_entity};
 use kotoba_graph::key::{DatabaseId, SlotRange};
+use kotoba_graph::placement::DatabaseSlots;
 use kotoba_graph::read::{Answer, Read, SlotScan};
 use kotoba_state::ids::PartitionId;
 use kotoba_state::kv::{Decided, Key, SLOT_BYTES, Span, TxnId, slot_of};
@@ -72,6 +73,14 @@ pub(crate) fn stored_span(database: DatabaseId, span: Span) -> Span {
             }
         }
     }
+}
+
+/// Does the same as [`spread`], and leaves out the parts of ranges in which a database with these slots can have no key.
+pub(crate) fn spread_within(layout: &Layout, slots: DatabaseSlots, span: Span) -> Vec<(PartitionId, Span)> {
+    let keeps_all = slots == DatabaseSlots::ALL || matches!(span, Span::Key(_));
+    let mut parts = spread(layout, span);
+    parts.retain(|(partition, _)| keeps_all || slots.overlaps(layout.slots_of(*partition)));
+    parts
 }
 
 /// Cuts a span at the borders of partitions.

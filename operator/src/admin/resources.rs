@@ -25,10 +25,14 @@ impl Admin {
         call(self, target, Port::Users, send).await.map(drop)
     }
 
-    pub async fn copy_database(&self, target: &Target, request: v1::CopyDatabaseRequest) -> Result<(), CallError> {
+    pub async fn create_database_with_options(
+        &self,
+        target: &Target,
+        request: v1::CreateDatabaseWithOptionsRequest,
+    ) -> Result<(), CallError> {
         let send = async |channel| {
             ResourceServiceClient::<Channel>::new(channel)
-                .copy_database(request)
+                .create_database_with_options(request)
                 .await
         };
         call(self, target, Port::Users, send).await.map(drop)

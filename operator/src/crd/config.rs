@@ -154,6 +154,10 @@ pub struct Config {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub default_language: Option<CypherVersion>,
 
+    /// Placement of a new database whose creation names none: Spread or Together. Default Spread.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub default_placement: Option<super::DatabasePlacement>,
+
     /// Version of Neo4j that clients are told: 5.26.0 or 2026.08.0. Default 2026.08.0, or 5.26.0 if the cluster was founded
     /// by a release before 0.4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -381,6 +385,9 @@ impl Config {
             };
             ("KOTOBA_NEO4J_VERSION", number.to_owned())
         });
+        let placement = self
+            .default_placement
+            .map(|placement| ("KOTOBA_DEFAULT_PLACEMENT", placement.word().to_owned()));
         let is_open = self
             .http_open_to_all
             .map(|is_open| ("KOTOBA_HTTP_OPEN_TO_ALL", is_open.to_string()));
@@ -394,6 +401,7 @@ impl Config {
             .chain(leaders)
             .chain(language)
             .chain(neo4j_version)
+            .chain(placement)
             .collect()
     }
 }

@@ -29,7 +29,9 @@ pub(super) const DATABASE_NAME: &str = r"^[a-z0-9][-a-z0-9.]+[a-z0-9]$";
     validation = Rule::new("(has(self.spec.name) ? self.spec.name : self.metadata.name) == (has(oldSelf.spec.name) ? oldSelf.spec.name : oldSelf.metadata.name)")
         .message("a database cannot be renamed: create another KotobaDatabase"),
     validation = Rule::new("has(self.spec.copyOf) == has(oldSelf.spec.copyOf) && (!has(self.spec.copyOf) || self.spec.copyOf == oldSelf.spec.copyOf)")
-        .message("spec.copyOf cannot be changed: create another KotobaDatabase")
+        .message("spec.copyOf cannot be changed: create another KotobaDatabase"),
+    validation = Rule::new("has(self.spec.placement) == has(oldSelf.spec.placement) && (!has(self.spec.placement) || self.spec.placement == oldSelf.spec.placement)")
+        .message("spec.placement cannot be changed: create another KotobaDatabase with spec.copyOf")
 )]
 #[serde(rename_all = "camelCase")]
 pub struct KotobaDatabaseSpec {
@@ -57,6 +59,28 @@ pub struct KotobaDatabaseSpec {
     /// the database, and cannot be changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub copy_of: Option<CopySource>,
+
+    /// Together keeps the database in one partition, which makes its writes cheaper on more than three members. Spread divides
+    /// it among all partitions. It cannot be changed. Default: that of the source of a copy, or else the cluster's
+    /// spec.config.defaultPlacement.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub placement: Option<DatabasePlacement>,
+}
+
+#[derive(JsonSchema, Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+pub enum DatabasePlacement {
+    Spread,
+    Together,
+}
+
+impl DatabasePlacement {
+    /// Returns the word that the database uses.
+    pub fn word(self) -> &'static str {
+        match self {
+            DatabasePlacement::Spread => "spread",
+            DatabasePlacement::Together => "together",
+        }
+    }
 }
 
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]

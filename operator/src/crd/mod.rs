@@ -25,7 +25,9 @@ pub use backup::{
 pub use changes::{Changes, Follow, Promotion};
 pub use conditions::{ConditionStatus, ConditionType, condition_of, set_conditions, truth_of};
 pub use config::{Config, ImportVolume, ImportVolumeKind, LogFormat, Number};
-pub use database::{CopySource, DatabaseLimits, DeletionPolicy, KotobaDatabase, KotobaDatabaseStatus};
+pub use database::{
+    CopySource, DatabaseLimits, DatabasePlacement, DeletionPolicy, KotobaDatabase, KotobaDatabaseStatus,
+};
 pub use neo4j::{MigrationState, Neo4jSource};
 pub use network::{
     Expose, ExposeType, IpFamilyPolicy, NetworkPolicyOptions, NodePorts, ServiceOptions, limits_sources,

@@ -89,6 +89,11 @@ pub struct AdmittedNamespace {
     /// The databases for which the KotobaUser resources of that namespace may have grants.
     #[schemars(length(min = 1, max = 64), inner(length(max = 63), pattern(DATABASE_NAME)))]
     pub databases: Vec<String>,
+
+    /// Whether those resources may set spec.load to true, which lets their users read the import files of all namespaces.
+    /// Default false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub load: bool,
 }
 
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]

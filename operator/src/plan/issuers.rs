@@ -84,7 +84,7 @@ impl IssuerPlan {
         !self.set.is_empty() || !self.remove.is_empty()
     }
 
-    /// The bindings of subjects belong to the users, so they stay.
+    /// The bindings of subjects belong to the users, so they stay while the same subjects are meant.
     fn set_unless_equal(
         &mut self,
         mut wanted: Issuer,
@@ -93,8 +93,12 @@ impl IssuerPlan {
         present: Option<&ListedIssuer>,
     ) {
         let has_options = present.is_some_and(|present| present.options == options);
+        let user_claim =
+            |options: Option<&IssuerOptions>| options.map(|own| own.user_claim.clone()).unwrap_or_default();
+        let has_claim =
+            present.is_some_and(|present| user_claim(present.options.as_ref()) == user_claim(options.as_ref()));
         let present = present.and_then(|present| present.issuer.as_ref());
-        let keeps_subjects = |present: &&Issuer| present.url == wanted.url;
+        let keeps_subjects = |present: &&Issuer| present.url == wanted.url && has_claim;
         wanted.bindings = present
             .filter(keeps_subjects)
             .map(|present| present.bindings.clone())

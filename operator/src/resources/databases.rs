@@ -12,9 +12,9 @@ use serde::{Deserialize, Serialize};
 use super::cluster::Reached;
 use super::kinds::{Listed, Managed, NOT_FOUND};
 use super::watched::LastSeen;
-use super::{NAME_TAKEN, PENDING, Progress, failed};
+use super::{COPYING, NAME_TAKEN, PENDING, Progress, failed};
 use crate::apply;
-use crate::crd::{CopySource, DeletionPolicy, KotobaDatabase};
+use crate::crd::{DatabasePlacement, DeletionPolicy, KotobaDatabase};
 use crate::reconcile::{Error, still_leading};
 use crate::refusal::is_namespace_ending;
 use crate::status::Verdict;
@@ -74,7 +74,11 @@ pub(super) async fn reconcile(
         let verdict = progress.judge(keep(cluster, resources, resource, database).await);
         let exists = [CREATED, ADOPTED].contains(&verdict.reason);
         online.extend(exists.then(|| resource.target()));
-        let seen_in = cluster.status.cluster_id.as_deref().filter(|_| exists);
+        let seen_in = cluster
+            .status
+            .cluster_id
+            .as_deref()
+            .filter(|_| exists || verdict.reason == COPYING);
         progress.report(cluster.context, resource, verdict, seen_in).await;
     }
     online
@@ -86,7 +90,6 @@ async fn keep(
     resource: &KotobaDatabase,
     database: Option<&ListedDatabase>,
 ) -> Result<Verdict, Error> {
-    let admin = &cluster.context.admin;
     let name = &resource.target();
     let note = Note::text_for(cluster, resource);
     let creator = database.and_then(Note::of).map(|note| note.resource);
@@ -96,6 +99,14 @@ async fn keep(
     }
     let seen_in = resource.status.as_ref().and_then(|status| status.cluster_id.as_ref());
     match database {
+        // A copy that has failed may have filled the disks, so it is not made again.
+        None if seen_in == cluster.status.cluster_id.as_ref() && resource.spec.copy_of.is_some() => {
+            let message = format!(
+                "the copy {name} was dropped, by an admin or because its source could not be read: delete this resource and \
+                 apply it again to get a new copy"
+            );
+            return Ok(Verdict::no("Dropped", message));
+        }
         // An empty database would hide the loss from applications, and would take the name that a restore needs.
         None if seen_in == cluster.status.cluster_id.as_ref() => {
             let message = format!(
@@ -106,15 +117,19 @@ async fn keep(
             return Ok(Verdict::no("Dropped", message));
         }
         None => {
-            still_leading(cluster.context)?;
-            let name = name.to_owned();
-            if let Some(source) = resource.spec.copy_of.clone() {
-                return begin_copy(cluster, name, note, source).await;
+            if let Some(waiting) = create(cluster, resource, note).await? {
+                return Ok(waiting);
             }
-            let created = admin
-                .create_database(&cluster.member, CreateDatabaseRequest { name, note })
-                .await;
-            created.map_err(failed("create the database"))?;
+        }
+        Some(database) if has_other_placement(resource, database) => {
+            let message = format!(
+                "the database {name} exists with another placement, which cannot be changed: create this resource without \
+                 spec.placement, or under another name with spec.copyOf"
+            );
+            return Ok(Verdict::no("OtherPlacement", message));
+        }
+        Some(database) if database.is_restoring && database.note == note => {
+            return Ok(Verdict::no(COPYING, format!("the database {name} is being copied")));
         }
         Some(database) if database.is_restoring => {
             return Ok(Verdict::no(
@@ -145,25 +160,45 @@ async fn keep(
     ))
 }
 
-async fn begin_copy(cluster: &Reached<'_>, name: String, note: String, source: CopySource) -> Result<Verdict, Error> {
-    let is_source = |database: &ListedDatabase| database.name == source.database && database.is_online;
-    if !cluster.listed.databases.iter().any(is_source) {
-        let message = format!(
-            "the database {}, which spec.copyOf names, is not online",
-            source.database
-        );
-        return Ok(Verdict::no(PENDING, message));
-    }
-    let message = format!("the database {name} is being copied from {}", source.database);
-    let request = v1::CopyDatabaseRequest {
-        name,
-        note,
-        source: source.database,
-        as_of: source.as_of,
+fn has_other_placement(resource: &KotobaDatabase, database: &ListedDatabase) -> bool {
+    let placement = resource.spec.placement;
+    placement.is_some_and(|wanted| (wanted == DatabasePlacement::Together) != database.is_placed_together)
+}
+
+/// Returns why the database is not online yet, if it is a copy.
+async fn create(cluster: &Reached<'_>, resource: &KotobaDatabase, note: String) -> Result<Option<Verdict>, Error> {
+    let (name, copy_of) = (resource.target(), resource.spec.copy_of.as_ref());
+    let source = copy_of.map(|source| source.database.clone());
+    let is_online = |name: &String| {
+        let mut databases = cluster.listed.databases.iter();
+        databases.any(|database| database.name == *name && database.is_online)
     };
-    let begun = cluster.context.admin.copy_database(&cluster.member, request).await;
-    begun.map_err(failed("copy the database"))?;
-    Ok(Verdict::no(PENDING, message))
+    if let Some(source) = source.as_ref().filter(|source| !is_online(source)) {
+        let message = format!("the database {source}, which spec.copyOf names, is not online");
+        return Ok(Some(Verdict::no(PENDING, message)));
+    }
+    let copying = source
+        .as_ref()
+        .map(|_| Verdict::no(COPYING, format!("the database {name} is being copied")));
+    still_leading(cluster.context)?;
+    let admin = &cluster.context.admin;
+    let created = if source.is_none() && resource.spec.placement.is_none() {
+        // Members of earlier releases know only this call.
+        admin
+            .create_database(&cluster.member, CreateDatabaseRequest { name, note })
+            .await
+    } else {
+        let request = v1::CreateDatabaseWithOptionsRequest {
+            name,
+            note,
+            source,
+            as_of: copy_of.and_then(|source| source.as_of.clone()),
+            placement: resource.spec.placement.map(|placement| placement.word().to_owned()),
+        };
+        admin.create_database_with_options(&cluster.member, request).await
+    };
+    created.map_err(failed("create the database"))?;
+    Ok(copying)
 }
 
 /// `database` is none if this pass has created it.

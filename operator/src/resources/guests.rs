@@ -43,6 +43,10 @@ pub(super) fn refusal(cluster: &ValidatedCluster, user: &KotobaUser) -> Option<V
         );
         return Some(Verdict::no(NOT_ADMITTED, message));
     }
+    if user.spec.load == Some(true) && !admitted.load {
+        let message = format!("{field} does not have load: true for the namespace {namespace}");
+        return Some(Verdict::no(NOT_ADMITTED, message));
+    }
     let other = user.spec.service_account.as_ref()?.namespace.as_ref()?;
     let message = format!("the service account must be in the namespace {namespace}, like this resource");
     (*other != namespace).then(|| Verdict::no(NOT_ADMITTED, message))

@@ -36,6 +36,7 @@ const RECHECK_WHILE_WAITING: Duration = Duration::from_secs(5);
 
 /// The reason of a resource that needs nothing but time.
 const PENDING: &str = "Pending";
+const COPYING: &str = "Copying";
 const NAME_TAKEN: &str = "NameTaken";
 const DEFAULT_DATABASE: &str = "neo4j";
 
@@ -145,7 +146,7 @@ impl Progress {
 
     fn judge(&mut self, outcome: Result<Verdict, Error>) -> Verdict {
         let verdict = outcome.unwrap_or_else(verdict_of);
-        self.is_waiting |= verdict.reason == PENDING;
+        self.is_waiting |= [PENDING, COPYING].contains(&verdict.reason);
         verdict
     }
 

@@ -12,8 +12,9 @@ use crate::reconcile::{Context, Error, now, publish, still_leading};
 use crate::status::{Notice, Outlook, REFUSED, Severity, Verdict};
 
 /// With these reasons, only a person can make a resource ready.
-const LASTING_REASONS: [&str; 7] = [
+const LASTING_REASONS: [&str; 8] = [
     NOT_ADMITTED,
+    "OtherPlacement",
     "Dropped",
     NAME_TAKEN,
     "SecretUnusable",

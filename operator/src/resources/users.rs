@@ -9,7 +9,7 @@ use kube::ResourceExt;
 use super::cluster::Reached;
 use super::kinds::{Listed, Managed};
 use super::secrets::{self, Password};
-use super::{NAME_TAKEN, Progress, database_name, failed};
+use super::{NAME_TAKEN, PENDING, Progress, database_name, failed};
 use crate::crd::{GrantedRole, KotobaUser};
 use crate::reconcile::{Error, still_leading};
 use crate::status::Verdict;
@@ -84,8 +84,14 @@ impl Users<'_> {
         }
         let stored = self.stored.get(&resource.target()).cloned().unwrap_or_default();
         let before = stored.user.clone().unwrap_or_default();
-        let mut wanted = wanted_user(resource, self.cluster.listed.withholds_load);
+        let listed = &self.cluster.listed;
+        let may_load = resource.spec.load.unwrap_or(!listed.withholds_load);
+        let mut wanted = wanted_user(resource, may_load || !listed.knows_load);
         let mut troubles = Vec::new();
+        if !may_load && !listed.knows_load {
+            let message = "the user can still read files and URLs: spec.load takes effect when the upgrade is finished";
+            troubles.push(Verdict::no(PENDING, message));
+        }
         if let Some(trouble) = self.trouble_of_service_account(&wanted) {
             wanted.service_account = None;
             troubles.push(trouble);
@@ -183,13 +189,9 @@ impl Users<'_> {
 }
 
 /// Returns the user without the source of its password.
-fn wanted_user(resource: &KotobaUser, withholds_load: bool) -> ManagedUser {
+fn wanted_user(resource: &KotobaUser, may_load: bool) -> ManagedUser {
     let spec = &resource.spec;
-    let ending = if spec.load.unwrap_or(!withholds_load) {
-        ""
-    } else {
-        WITHOUT_LOAD
-    };
+    let ending = if may_load { "" } else { WITHOUT_LOAD };
     let role_name = |role| match role {
         GrantedRole::Reader => "reader",
         GrantedRole::Editor => "editor",

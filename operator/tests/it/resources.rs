@@ -441,7 +441,8 @@ async fn a_user_of_another_namespace_gets_only_what_the_cluster_admits() {
     );
 
     let foreign_account = json!({ "serviceAccount": { "namespace": "bank", "name": "teller" } });
-    for spec in [user("neo4j"), foreign_account] {
+    let loading = json!({ "passwordSecret": "login", "load": true });
+    for spec in [user("neo4j"), foreign_account, loading] {
         world.apply_guest(spec);
         assert_eq!(world.readiness(USERS, "app").await, "False NotAdmitted");
         assert!(world.managed_user("app@shop").is_none());
@@ -492,14 +493,14 @@ async fn limits_follow_the_resource_and_a_copy_waits_for_its_source() {
     world.apply(DATABASES, "shop", json!({ "limits": { "maxTransactions": 50 } }));
     assert_eq!(world.readiness(DATABASES, "shop").await, "True Created");
     assert_eq!(limit_of("shop"), Some(50));
-    assert_eq!(world.readiness(DATABASES, "staging").await, "False Pending");
+    assert_eq!(world.readiness(DATABASES, "staging").await, "False Copying");
     {
         let mut state = world.database.state();
         let resources = &mut state.secured().resources;
         let [copy] = &resources.copies[..] else {
             panic!("{:?}", resources.copies);
         };
-        assert_eq!((&*copy.source, copy.as_of()), ("shop", "2027-01-14T09:30:00Z"));
+        assert_eq!((copy.source(), copy.as_of()), ("shop", "2027-01-14T09:30:00Z"));
         resources.databases[0].limits = None;
         resources.databases[1].is_restoring = false;
         resources.databases[1].is_online = true;
@@ -530,4 +531,41 @@ async fn a_user_may_load_by_default_only_in_an_upgraded_cluster() {
         world.pass_over_resources().await;
         assert_eq!(world.managed_user("app").unwrap().grants["neo4j"], role);
     }
+}
+
+#[tokio::test]
+async fn a_user_follows_its_resource_while_the_members_cannot_withhold_load() {
+    let world = closed().await;
+    world.database.state().secured().resources.is_being_upgraded = true;
+    let grants = json!([{ "database": "neo4j", "role": "Reader" }]);
+    world.apply(
+        USERS,
+        "app",
+        json!({ "grants": grants, "load": false, "certificateSecret": "app" }),
+    );
+    world.pass_over_resources().await;
+    assert_eq!(world.managed_user("app").unwrap().grants["neo4j"], "reader");
+    assert_eq!(world.readiness(USERS, "app").await, "False Pending");
+}
+
+#[tokio::test]
+async fn a_copy_that_has_failed_is_not_made_again() {
+    let world = closed().await;
+    world.apply(DATABASES, "shop", json!({}));
+    assert_eq!(world.readiness(DATABASES, "shop").await, "True Created");
+    world.apply(DATABASES, "staging", json!({ "copyOf": { "database": "shop" } }));
+    assert_eq!(world.readiness(DATABASES, "staging").await, "False Copying");
+    world.database.state().secured().resources.databases.pop();
+    assert_eq!(world.readiness(DATABASES, "staging").await, "False Dropped");
+    assert_eq!(world.database.state().secured().resources.copies.len(), 1);
+}
+
+#[tokio::test]
+async fn a_placement_is_passed_on_and_another_one_is_reported() {
+    let world = closed().await;
+    world.apply(DATABASES, "shop", json!({ "placement": "Together" }));
+    assert_eq!(world.readiness(DATABASES, "shop").await, "True Created");
+    assert_eq!(world.readiness(DATABASES, "shop").await, "True Created");
+    world.database.state().secured().resources.databases[0].is_placed_together = false;
+    assert_eq!(world.readiness(DATABASES, "shop").await, "False OtherPlacement");
 }

@@ -1,8 +1,10 @@
-//! Twenty tenants with limits share a cluster. One of them misbehaves, and another is copied.
+//! Twenty tenants with limits and the placement Together share a cluster. One of them misbehaves, and another is copied.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use anyhow::{Result, bail, ensure};
+use kotoba_proto::v1::{Cell, cell};
 use kotoba_proto::{KotobaCluster, Options};
 use serde_json::{Value, json};
 
@@ -14,6 +16,7 @@ use crate::trial::Trial;
 
 const TENANTS: usize = 20;
 const MEMBERS: usize = 5;
+const SLOTS: usize = 4_096;
 const MAX_TRANSACTIONS: usize = 4;
 /// The client repeats a refused statement for this time.
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -22,7 +25,12 @@ const BOOKS: &str = "MATCH (b:Book) RETURN count(b), sum(b.number)";
 pub async fn twenty_tenants(trial: &mut Trial) -> Result<()> {
     let cluster = create(trial, json!({"replicas": 3, "partitions": null})).await?;
     let limits = json!({"maxTransactions": MAX_TRANSACTIONS, "maxMemoryMib": 16, "maxEntities": 1000});
-    let tenants = (1..=TENANTS).map(|number| (format!("tenant{number}"), json!({"limits": limits})));
+    let tenants = (1..=TENANTS).map(|number| {
+        (
+            format!("tenant{number}"),
+            json!({"limits": limits, "placement": "Together"}),
+        )
+    });
     apply_databases(trial, tenants).await?;
     let address = trial.address().await?;
     let client = KotobaCluster::connect(&address)?;
@@ -34,6 +42,7 @@ pub async fn twenty_tenants(trial: &mut Trial) -> Result<()> {
     let writer = trial.writer().await?;
     cluster.edit(&json!({"spec": {"replicas": MEMBERS}})).await?;
     trial.wait_until_whole(MEMBERS, LIMIT).await?;
+    check_spread(&client).await?;
     for (statement, limit) in [
         ("RETURN size(apoc.text.repeat('x', 20000000))", "maxMemoryMib"),
         ("UNWIND range(1, 501) AS n CREATE ()", "maxEntities"),
@@ -49,7 +58,10 @@ pub async fn twenty_tenants(trial: &mut Trial) -> Result<()> {
 
     apply_databases(
         trial,
-        [("staging".to_owned(), json!({"copyOf": {"database": "tenant2"}}))],
+        [(
+            "staging".to_owned(),
+            json!({"copyOf": {"database": "tenant2"}, "placement": "Spread"}),
+        )],
     )
     .await?;
     let source = rows(&client, &format!("USE tenant2 {BOOKS}")).await?;
@@ -58,6 +70,35 @@ pub async fn twenty_tenants(trial: &mut Trial) -> Result<()> {
     drop(leaked);
     finish(trial, writer).await?;
     Kubectl::find(trial).await?.run("delete kdb --all").await.map(drop)
+}
+
+/// Each tenant must lie in one partition, and every member must lead the partition of some tenant.
+async fn check_spread(client: &KotobaCluster) -> Result<()> {
+    let mut tenants = BTreeMap::<u64, usize>::new();
+    let status = client.get_status().await?;
+    let slots_of_a_partition = SLOTS / status.partitions.len();
+    for number in 1..=TENANTS {
+        // An id ends with its slot.
+        let partition = format!("id(b) % {SLOTS} / {slots_of_a_partition}");
+        let found = rows(
+            client,
+            &format!("USE tenant{number} MATCH (b:Book) RETURN DISTINCT {partition}"),
+        )
+        .await?;
+        let is_only = |position: &usize| {
+            let kind = Some(cell::Kind::Value((*position as i64).into()));
+            found == [[Cell { kind }]]
+        };
+        let Some(position) = (0..status.partitions.len()).find(is_only) else {
+            bail!("tenant{number} lies in the partitions {found:?}");
+        };
+        *tenants.entry(status.partitions[position].leader_member_id).or_default() += 1;
+    }
+    say(format!(
+        "the members lead the partitions of so many tenants: {tenants:?}"
+    ));
+    ensure!(tenants.len() == MEMBERS, "some member leads no tenant: {tenants:?}");
+    Ok(())
 }
 
 /// Applies one file with all the databases, and waits until they are ready.

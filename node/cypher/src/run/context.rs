@@ -171,6 +171,7 @@ impl Context {
         );
         let mut changes_charge = meter.open();
         changes_charge.add(changes.bytes())?;
+        let home = changes.schema().options.slots.fold(environment.home);
         Ok(Context {
             plan: plan.clone(),
             local: Mutex::default(),
@@ -209,7 +210,7 @@ impl Context {
             changes_charge: Mutex::new(changes_charge),
             fuel: AtomicIsize::new(FUEL),
             largest_record: AtomicUsize::new(1),
-            home: environment.home,
+            home,
             neighbourhoods: environment.neighbourhoods,
             max_batch_rows: MAX_BATCH_ROWS.min(meter.limit() / SMALL_VALUE_BYTES / plan.expressions.max(1)),
             keeps_counts: environment.keeps_counts,
@@ -453,10 +454,10 @@ impl Context {
         match self.neighbourhoods.as_ref().zip(neighbour) {
             Some((neighbourhoods, neighbour)) if bytes < BYTES_BESIDE_NEIGHBOURS => {
                 let slot = neighbourhoods.slot_beside(neighbour.slot(), self.home, &self.schema);
-                EntityId::for_node_in(slot, sequence)
+                EntityId::for_node_in(self.schema.options.slots.fold(slot), sequence)
             }
             _ if bytes < BYTES_AT_HOME => EntityId::for_node_in(self.home, sequence),
-            _ => EntityId::for_node(sequence),
+            _ => self.schema.options.slots.node_id(sequence),
         }
     }
 }

@@ -123,6 +123,16 @@ impl Context {
     pub async fn has_key(&self, key: &[u8]) -> Result<bool> {
         Ok(self.with_fetches(|section| section.has_key(key)).await || self.get(key.to_vec()).await?.is_some())
     }
+
+    /// Returns whether the snapshot has all entries of an index. One transaction writes the markers of all partitions.
+    pub async fn is_complete(&self, index: u32) -> Result<bool> {
+        for key in self.schema.marker_near(None, index).keys() {
+            if self.has_key(&key).await? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
 }
 
 impl Section<'_> {

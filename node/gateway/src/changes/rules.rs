@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use kotoba_graph::change::Batch;
 use kotoba_graph::key::DatabaseId;
-use kotoba_graph::schema::Schema;
+use kotoba_graph::placement::DatabaseSlots;
+use kotoba_graph::schema::{DatabaseOptions, Schema};
 use kotoba_state::meta::{ClusterSchema, DatabaseCommand, LEVEL_OF_SUBSTRINGS, LEVEL_OF_TENANTS};
 
 use super::apply::Applied;
@@ -62,7 +63,12 @@ impl Gateway {
             }
             let (revision, mut source) = (catalogue.databases.counters.revision, source.clone());
             source.default_rules.clear();
-            source.databases.values_mut().for_each(|listed| listed.rules.clear());
+            for listed in source.databases.values_mut() {
+                listed.rules = only_slots(&listed.rules)?;
+                if !listed.rules.is_empty() {
+                    self.check_level_of_options()?;
+                }
+            }
             let command = if catalogue.level >= LEVEL_OF_TENANTS {
                 DatabaseCommand::AdoptKeepingDenials { revision, source }
             } else {
@@ -95,6 +101,9 @@ impl Gateway {
         let mut source = Schema::decode(rules, &[]).map_err(refused)?;
         if source.has_options_of_level_3() {
             self.check_level_of_search_options()?;
+        }
+        if source.options != DatabaseOptions::default() {
+            self.check_level_of_options()?;
         }
         if self.schemas.level() >= LEVEL_OF_SUBSTRINGS {
             source = source.with_substrings();
@@ -135,6 +144,20 @@ impl Gateway {
         })
         .await
     }
+}
+
+/// Returns the schema with which a follower creates a database. It has only the slots, which cannot be set later.
+fn only_slots(rules: &[u8]) -> Result<Vec<u8>, Failure> {
+    let slots = Schema::decode(rules, &[]).map_err(refused)?.options.slots;
+    if slots == DatabaseSlots::ALL {
+        return Ok(Vec::new());
+    }
+    let mut schema = Schema::default();
+    schema.set_options(DatabaseOptions {
+        slots,
+        ..DatabaseOptions::default()
+    });
+    Ok(schema.encode())
 }
 
 pub(super) fn outdated() -> Failure {

@@ -12,6 +12,7 @@ use kotoba_graph::change::{Batch, RawChange};
 use kotoba_graph::id::Slot;
 use kotoba_graph::key;
 use kotoba_graph::large_values::unseparated;
+use kotoba_graph::placement::DatabaseSlots;
 use kotoba_graph::read::{Pair, Read, SlotScan};
 use kotoba_state::meta::{AccessChange, Actions, Catalogue, Command, DatabasePhase, Hold, Privileges, RoleChange};
 use kotoba_transaction::{LocalViews, ReadError, ReadFrom};
@@ -19,6 +20,7 @@ use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
 
 use super::copy::Origin;
+use super::relocation::relocate;
 use crate::Gateway;
 use crate::admission::on_own_thread;
 use crate::failure::{Failure, code};
@@ -132,13 +134,28 @@ impl Gateway {
         let Some(scan) = progress.scans.pop() else {
             return self.finish_copy(&target, origin, progress).await;
         };
-        let (mut records, more) = match self.read_page_of(origin, scan).await {
+        let (mut records, more, source_slots) = match self.read_page_of(origin, scan).await {
             Err(cause @ (ReadError::Dropped | ReadError::TooOld | ReadError::Lost(_))) => {
                 warn!(name = &*target.name, %cause, "a copy is dropped, because its source cannot be read any more");
                 return self.drop_numbered_database(number).await;
             }
             page => page?,
         };
+        if source_slots != target.slots() {
+            let relocated = records.into_iter().map(|record| relocate(record, target.slots()));
+            records = match relocated.collect() {
+                Ok(records) => records,
+                // A longer id can make a record of the largest size too large.
+                Err(Failure { message, .. }) => {
+                    warn!(
+                        name = &*target.name,
+                        cause = message,
+                        "a copy is dropped, because a record cannot get a new id"
+                    );
+                    return self.drop_numbered_database(number).await;
+                }
+            };
+        }
         if progress.is_resumed {
             records = target.missing_records(records).await?;
         }
@@ -158,12 +175,16 @@ impl Gateway {
         Ok(())
     }
 
-    async fn read_page_of(&self, origin: Origin, scan: Read) -> Result<(Vec<Pair>, Vec<Read>), ReadError> {
-        self.schemas
-            .catalogue()
-            .schema_of(origin.number)
-            .ok_or(ReadError::Dropped)?;
-        let source = self.coordinator.in_database(key::DatabaseId(origin.number));
+    /// Returns some records, the scans for the rest, and the slots of the source.
+    async fn read_page_of(
+        &self,
+        origin: Origin,
+        scan: Read,
+    ) -> Result<(Vec<Pair>, Vec<Read>, DatabaseSlots), ReadError> {
+        let source = match origin.number {
+            0 => self.coordinator.clone(),
+            number => self.other_database(number)?.coordinator.clone(),
+        };
         let mut views = LocalViews::new(origin.snapshot, ReadFrom::Leaders);
         let mut step = source.read_step(&mut views, vec![scan], PAGE_BYTES, false).await?;
         if let Some(lost) = step.lost.pop() {
@@ -173,9 +194,10 @@ impl Gateway {
             .answers
             .pop()
             .ok_or_else(|| ReadError::Broken("a read has no answer".to_owned()))?;
-        answer
+        let (records, more) = answer
             .into_pairs()
-            .map_err(|error| ReadError::Broken(error.to_string()))
+            .map_err(|error| ReadError::Broken(error.to_string()))?;
+        Ok((records, more, source.slots()))
     }
 
     /// Returns those of the records that this database does not have.

@@ -8,12 +8,14 @@ use std::time::Duration;
 
 use kotoba_cypher::ErrorKind;
 use kotoba_graph::change::Moment;
+use kotoba_graph::placement::{DatabaseSlots, Placement};
 use kotoba_graph::schema::{DatabaseOptions, Schema};
 use kotoba_state::ids::Timestamp;
-use kotoba_state::meta::{Catalogue, ClusterSchema, Database, StoredSchema};
+use kotoba_state::meta::{Catalogue, ClusterSchema, Database};
 use tokio::time::Instant;
 
-use super::{Existing, exists};
+use super::options::slots_of_databases;
+use super::{Existing, exists, first_revision};
 use crate::Gateway;
 use crate::failure::{Failure, code};
 
@@ -26,6 +28,8 @@ pub struct DatabaseCopy {
     pub source: String,
     /// Without a moment, the copy shows the present.
     pub as_of: Option<Moment>,
+    /// With another placement than its source, the copy gets other ids.
+    pub placement: Option<Placement>,
     pub existing: Existing,
     pub note: String,
 }
@@ -85,23 +89,27 @@ impl Gateway {
         };
         change(&mut options);
         schema.set_options(options);
-        let bytes = schema.encode();
-        crate::schema::check_total_size(&catalogue, None, bytes.len())?;
-        let row = Database {
-            name: copy.name.clone(),
-            schema: StoredSchema { revision: 1, bytes },
-            restore: Some(origin.to_string()),
-            first_sequence: catalogue
-                .databases
-                .get(number)
-                .map_or(0, |source| source.first_sequence),
-            note: copy.note,
-            ..Database::default()
+        crate::schema::check_total_size(&catalogue, None, schema.encode().len())?;
+        let first_sequence = catalogue.databases.get(number).map_or(0, |row| row.first_sequence);
+        let other_placement = copy.placement.filter(|wanted| *wanted != options.slots.placement());
+        let row = |catalogue: &Catalogue| {
+            let mut schema = schema.clone();
+            if let Some(placement) = other_placement {
+                let slots = DatabaseSlots::choose(placement, slots_of_databases(catalogue));
+                schema.set_options(DatabaseOptions { slots, ..options });
+            }
+            Database {
+                schema: first_revision(&schema),
+                restore: Some(origin.to_string()),
+                first_sequence,
+                note: copy.note.clone(),
+                ..Database::default()
+            }
         };
         if copy.existing == Existing::Replace {
             self.drop_database(&copy.name, true).await?;
         }
-        match self.add_database(row).await? {
+        match self.add_database(&copy.name, row).await? {
             (number, true) => Ok(Some(number)),
             (_, false) if copy.existing == Existing::Keep => Ok(None),
             (_, false) => Err(exists(&copy.name)),

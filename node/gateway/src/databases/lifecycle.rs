@@ -264,10 +264,10 @@ impl Gateway {
     }
 }
 
-/// Returns the scans that find all keys of a database, so many of a partition at a time.
+/// Returns the scans that find all keys of a database, so many of a partition at a time. The last one is due first.
 fn scans_of(number: u32, page_keys: usize) -> Vec<Read> {
     let scan = |range| Read::ScanSlots(SlotScan::everywhere(range, page_keys, true));
-    DatabaseId(number).all_keys().map(scan).into()
+    DatabaseId(number).all_keys().into_iter().rev().map(scan).collect()
 }
 
 fn broken(error: impl ToString) -> Failure {

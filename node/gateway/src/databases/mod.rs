@@ -4,6 +4,7 @@ mod copier;
 mod copy;
 mod lifecycle;
 mod options;
+mod relocation;
 mod restore;
 
 use std::collections::BTreeMap;
@@ -14,7 +15,8 @@ use kotoba_cluster::catalogue::sequences::SequenceError;
 use kotoba_cypher::ErrorKind;
 use kotoba_graph::key::DatabaseId;
 use kotoba_graph::limits::shortened;
-use kotoba_graph::schema::{DatabaseOptions, Schema};
+use kotoba_graph::placement::{DatabaseSlots, Placement};
+use kotoba_graph::schema::{DatabaseLimits, DatabaseOptions, Schema};
 use kotoba_state::meta::{
     Answer, Catalogue, Command, DEFAULT_DATABASE, Database, DatabaseCommand, LEVEL_OF_DATABASES, LEVEL_OF_TENANTS,
     MAX_DATABASES, SYSTEM_DATABASE, StoredSchema, check_database_name,
@@ -23,6 +25,7 @@ use kotoba_transaction::ReadError;
 use tokio::time::Instant;
 
 pub use self::copy::DatabaseCopy;
+use self::options::slots_of_databases;
 pub(crate) use self::options::{DatabaseUsage, TransactionPlace};
 pub use self::restore::DatabaseRestore;
 use crate::Gateway;
@@ -34,6 +37,15 @@ pub enum Existing {
     Refuse,
     Keep,
     Replace,
+}
+
+/// What a new and empty database begins with.
+#[derive(Clone, Debug, Default)]
+pub struct NewDatabase {
+    /// Without a placement, the database gets the one that the settings name.
+    pub placement: Option<Placement>,
+    pub limits: DatabaseLimits,
+    pub note: String,
 }
 
 impl Gateway {
@@ -82,17 +94,19 @@ impl Gateway {
     pub(crate) fn other_database(&self, number: u32) -> Result<Arc<Gateway>, ReadError> {
         let catalogue = self.schemas.catalogue();
         let row = catalogue.databases.get(number).ok_or(ReadError::Dropped)?;
-        Ok(self.gateway_of(DatabaseId(number), &row.name))
+        Ok(self.gateway_of(DatabaseId(number), &row.name, &row.schema))
     }
 
     /// Returns a gateway without a graph. It runs the administration commands of users who may not read the chosen database.
     pub(crate) fn empty_database(&self) -> Arc<Gateway> {
-        self.gateway_of(DatabaseId::EMPTY, SYSTEM_DATABASE)
+        self.gateway_of(DatabaseId::EMPTY, SYSTEM_DATABASE, &StoredSchema::default())
     }
 
-    fn gateway_of(&self, database: DatabaseId, name: &str) -> Arc<Gateway> {
+    fn gateway_of(&self, database: DatabaseId, name: &str, schema: &StoredSchema) -> Arc<Gateway> {
         let open = || {
-            let coordinator = self.coordinator.in_database(database);
+            // The row of a database has its slots from the beginning.
+            let slots = Gateway::options_in(schema).slots;
+            let coordinator = self.coordinator.in_database(database).with_slots(slots);
             Arc::new(Gateway {
                 name: name.into(),
                 schemas: self.schemas.of_database(&coordinator),
@@ -172,55 +186,50 @@ impl Gateway {
     }
 
     /// Returns when every member can use the database. The result is false if it existed and was kept.
-    pub async fn create_database(
-        &self,
-        name: &str,
-        existing: Existing,
-        options: DatabaseOptions,
-    ) -> Result<bool, Failure> {
-        let mut row = Database {
-            name: name.to_owned(),
-            ..Database::default()
+    pub async fn create_database(&self, name: &str, existing: Existing, new: NewDatabase) -> Result<bool, Failure> {
+        let placement = match new.placement {
+            Some(placement) => placement,
+            None if self.schemas.level() >= LEVEL_OF_TENANTS => self.query_limits.default_placement,
+            None => Placement::Spread,
         };
-        if options != DatabaseOptions::default() {
+        let has_options = placement != Placement::Spread || new.limits != DatabaseLimits::default();
+        if has_options {
             self.check_level_of_options()?;
-            let mut schema = Schema::default();
-            schema.set_options(options);
-            row.schema = StoredSchema {
-                revision: 1,
-                bytes: schema.encode(),
-            };
         }
+        let row = |catalogue: &Catalogue| {
+            let mut row = Database {
+                note: new.note.clone(),
+                ..Database::default()
+            };
+            if has_options {
+                let mut schema = Schema::default();
+                schema.set_options(DatabaseOptions {
+                    is_read_only: false,
+                    limits: new.limits,
+                    slots: DatabaseSlots::choose(placement, slots_of_databases(catalogue)),
+                });
+                row.schema = first_revision(&schema);
+            }
+            row
+        };
         if existing == Existing::Replace {
             self.drop_database(name, true).await?;
         }
-        match self.create_from_row(row).await? {
-            false if existing == Existing::Refuse => Err(exists(name)),
-            is_new => Ok(is_new),
-        }
-    }
-
-    /// The result is false if the database existed. It then keeps its own note.
-    pub async fn create_noted_database(&self, name: &str, note: &str) -> Result<bool, Failure> {
-        let row = Database {
-            name: name.to_owned(),
-            note: note.to_owned(),
-            ..Database::default()
-        };
-        self.create_from_row(row).await
-    }
-
-    async fn create_from_row(&self, row: Database) -> Result<bool, Failure> {
-        let (number, is_new) = self.add_database(row).await?;
+        let (number, is_new) = self.add_database(name, row).await?;
         if number != DatabaseId::DEFAULT.0 {
             self.wait_until_recorded(number).await?;
+        }
+        if !is_new && existing == Existing::Refuse {
+            return Err(exists(name));
         }
         Ok(is_new)
     }
 
-    /// Returns the number of the database with the name of this row, and whether the row was added.
-    async fn add_database(&self, database: Database) -> Result<(u32, bool), Failure> {
-        let (name, deadline) = (&database.name, Instant::now() + self.request_timeout);
+    /// Returns the number of the database with this name, and whether it was added.
+    ///
+    /// `row` makes its row, apart from the name. No other database is added between the catalogue that it gets and this one.
+    async fn add_database(&self, name: &str, row: impl Fn(&Catalogue) -> Database) -> Result<(u32, bool), Failure> {
+        let deadline = Instant::now() + self.request_timeout;
         check_database_name(name).map_err(|reason| Failure::new(ErrorKind::Argument.code(), reason))?;
         self.check_level_of_databases()?;
         loop {
@@ -236,7 +245,11 @@ impl Gateway {
                     format!("a cluster has at most {MAX_DATABASES} databases beside {DEFAULT_DATABASE}: drop some");
                 return Err(Failure::new(code::TOO_MANY_DATABASES, message));
             }
-            let (number, database) = (catalogue.databases.counters.last_number + 1, database.clone());
+            let number = catalogue.databases.counters.last_number + 1;
+            let database = Database {
+                name: name.to_owned(),
+                ..row(&catalogue)
+            };
             match self
                 .change_databases(DatabaseCommand::Create { number, database })
                 .await?
@@ -325,6 +338,13 @@ impl Gateway {
         let message =
             "databases and roles cannot be managed until the upgrade is finished: see `kotoba upgrade status`";
         Err(Failure::new(code::UNSUPPORTED_COMMAND, message))
+    }
+}
+
+fn first_revision(schema: &Schema) -> StoredSchema {
+    StoredSchema {
+        revision: 1,
+        bytes: schema.encode(),
     }
 }
 

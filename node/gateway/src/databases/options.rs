@@ -7,9 +7,10 @@ use std::time::Duration;
 use kotoba_graph::count::{Counted, Counts};
 use kotoba_graph::key;
 use kotoba_graph::operation::{Mutation, Write};
+use kotoba_graph::placement::DatabaseSlots;
 use kotoba_graph::schema::{DatabaseOptions, Schema};
-use kotoba_state::meta::{LEVEL_OF_TENANTS, StoredSchema};
-use kotoba_transaction::{ReadError, ReadFrom};
+use kotoba_state::meta::{Catalogue, LEVEL_OF_TENANTS, StoredSchema};
+use kotoba_transaction::{ReadError, ReadFrom, Transaction};
 use tokio::time::{Instant, sleep};
 
 use crate::Gateway;
@@ -71,6 +72,18 @@ impl Gateway {
         schema.map(|schema| schema.options).unwrap_or_default()
     }
 
+    pub fn slots(&self) -> DatabaseSlots {
+        self.coordinator.slots()
+    }
+
+    /// Lets a transaction commit in pieces. Those of a database with a limit on its memory are small.
+    pub(crate) fn allow_pieces(&self, transaction: &mut Transaction<'_>, read_keys: usize) {
+        transaction.allow_pieces(read_keys);
+        if self.options().limits.max_memory_mib.is_some() {
+            transaction.spare_neighbours();
+        }
+    }
+
     /// Returns when the new options hold for all writers. The result is false if they were already set.
     pub async fn change_options(&self, change: impl Fn(&mut DatabaseOptions)) -> Result<bool, Failure> {
         self.check_level_of_options()?;
@@ -93,7 +106,7 @@ impl Gateway {
         Ok(has_changed)
     }
 
-    pub(super) fn check_level_of_options(&self) -> Result<(), Failure> {
+    pub(crate) fn check_level_of_options(&self) -> Result<(), Failure> {
         if self.schemas.level() >= LEVEL_OF_TENANTS {
             return Ok(());
         }
@@ -209,6 +222,12 @@ impl Gateway {
         }
         Ok(count)
     }
+}
+
+/// Returns the slots of each database but the default one.
+pub(super) fn slots_of_databases(catalogue: &Catalogue) -> impl Iterator<Item = DatabaseSlots> {
+    let rows = catalogue.databases.existing();
+    rows.map(|(_, row)| Gateway::options_in(&row.schema).slots)
 }
 
 /// Returns how many more nodes and relationships a mutation creates than it deletes.

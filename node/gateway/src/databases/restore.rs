@@ -51,13 +51,12 @@ impl Gateway {
         let bytes = schema.encode();
         crate::schema::check_total_size(&catalogue, None, bytes.len())?;
         let row = Database {
-            name: restore.name.clone(),
             schema: StoredSchema { revision: 1, bytes },
             restore: Some(restore.source.clone()),
             first_sequence: restore.next_sequence,
             ..Database::default()
         };
-        let (number, _) = self.add_database(row).await?;
+        let (number, _) = self.add_database(&restore.name, |_| row.clone()).await?;
         match self
             .schemas
             .catalogue()

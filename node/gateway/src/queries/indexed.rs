@@ -52,7 +52,7 @@ impl<P: Part> RunningQuery<'_, P> {
         work: &mut Work,
         views: &mut LocalViews,
     ) -> Result<Option<Vec<Candidate>>, QueryError> {
-        let mut markers = lookup.marker_copy.take().into_iter().chain([lookup.marker.clone()]);
+        let mut markers = lookup.marker.keys();
         let mut next_marker = || markers.next().map(|key| Read::Get { key });
         let (mut reads, mut found) = (Vec::from_iter(next_marker()), Vec::new());
         while found.len() <= MAX_CANDIDATES {

@@ -2,8 +2,11 @@
 //!
 //! A lookup by a unique value asks one partition. Without a copy there, it would also ask the partition that has the first slot
 //! of the founding one. A copy is written under the fence of the next version, and is deleted together with its original.
+//!
+//! A database that has a home gets copies for all its indexes, and only in the partitions of that home.
 
 use kotoba_graph::key::index::marker;
+use kotoba_graph::placement::DatabaseSlots;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::schema::{Rule, Schema};
 use kotoba_state::kv::Op;
@@ -23,8 +26,9 @@ impl Gateway {
         if due == *copied || schema.fenced < schema.version || self.schemas.level() < LEVEL_OF_ONE_PARTITION {
             return Ok(());
         }
+        let has_home = schema.options.slots != DatabaseSlots::ALL;
         for rule in &schema.rules {
-            if schema.is_usable(rule) && rule.definition.kind.is_unique() {
+            if schema.is_usable(rule) && (rule.definition.kind.is_unique() || has_home && rule.is_searched()) {
                 self.copy_marker(schema, rule).await?;
             }
         }

@@ -12,7 +12,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::index::{self, RULES};
-use super::{HEAD_BYTES, SlotRange, end_of, node_inline};
+use super::{HEAD_BYTES, SlotRange, end_of, node_inline, out_halves_everywhere};
 use crate::id::EntityId;
 use crate::read::{Answer, Read, SlotScan};
 
@@ -129,12 +129,20 @@ impl DatabaseId {
     /// Returns the stored ranges that hold all keys of a database other than the default one.
     ///
     /// The entries of plain indexes have a range of their own, because they do not lie in the partition of their slot.
-    pub fn all_keys(self) -> [SlotRange; 2] {
+    ///
+    /// A deletion must follow the order of the ranges and of their keys, so that no record outlasts its large values. Those of a
+    /// relationship are in its locator, which sorts before its record.
+    pub fn all_keys(self) -> [SlotRange; 3] {
         let range = |from: &[u8], to: &[u8]| SlotRange {
             suffix_from: from.to_vec(),
             suffix_to: to.to_vec(),
         };
-        [range(&[], &[]), range(&[index::PROPERTY], &[index::PROPERTY + 1])].map(|range| self.stored_range(range))
+        [
+            out_halves_everywhere(),
+            range(&[], &[]),
+            range(&[index::PROPERTY], &[index::PROPERTY + 1]),
+        ]
+        .map(|range| self.stored_range(range))
     }
 
     pub fn stored_read(self, read: Read) -> Read {

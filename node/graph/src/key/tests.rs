@@ -74,7 +74,7 @@ proptest! {
         prop_assert_eq!(Key::decode(&stored), Ok(key.clone()));
         let facts = |key: &[u8]| (is_node(key), is_locator(key), is_of_graph(key), far_end(key));
         prop_assert_eq!(facts(&stored), facts(&plain));
-        let (from, to) = database.all_keys()[0].in_slot(key.slot());
+        let (from, to) = database.all_keys()[1].in_slot(key.slot());
         let all = Range { from, to };
         prop_assert!(contains(&all, &stored));
         prop_assert_eq!(contains(&all, &DatabaseId(other).stored(plain)), other == number);

@@ -207,7 +207,7 @@ impl Schema {
         };
         let prefix = values.iter().fold(rule.prefix(), Prefix::and);
         let slot = if kind.is_unique() {
-            prefix.hashed_slot()
+            self.unique_slot(&prefix)
         } else {
             self.first_slot(subject.id.slot())
         };
@@ -224,7 +224,12 @@ impl Schema {
         let unique = rules.filter(|rule| rule.is_enforced() && rule.definition.kind.is_unique());
         let with_values = unique.filter_map(|rule| Some((rule, rule.values(properties).ok()?)));
         let (rule, values) = with_values.min_by_key(|(rule, _)| rule.id)?;
-        Some(values.iter().fold(rule.prefix(), Prefix::and).hashed_slot())
+        Some(self.unique_slot(&values.iter().fold(rule.prefix(), Prefix::and)))
+    }
+
+    /// Returns the slot of the unique entry that has all the values of a prefix.
+    pub(super) fn unique_slot(&self, prefix: &Prefix) -> Slot {
+        self.options.slots.fold(prefix.hashed_slot())
     }
 }
 

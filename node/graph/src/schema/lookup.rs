@@ -38,13 +38,26 @@ pub struct Lookup {
     /// They do not overlap. Each with the one slot that it lies in, where that is known.
     pub ranges: Vec<(SlotRange, Option<Slot>)>,
     pub index: u32,
-    pub marker: Vec<u8>,
-    /// A copy of the marker in a partition that has come from a split. It is read first, and may be missing.
-    pub marker_copy: Option<Vec<u8>>,
+    pub marker: Marker,
     /// The entries are spread over all slots.
     pub is_hashed: bool,
     /// Each range holds the entries of one combination of values.
     pub has_whole_values: bool,
+}
+
+/// The keys that show that an index is complete. It is enough if one of them exists.
+#[derive(Clone, Debug)]
+pub struct Marker {
+    original: Vec<u8>,
+    /// A copy in a partition that has come from a split. It may be missing.
+    copy: Option<Vec<u8>>,
+}
+
+impl Marker {
+    /// Returns the keys in the order in which they should be read.
+    pub fn keys(&self) -> impl Iterator<Item = Vec<u8>> + use<> {
+        self.copy.clone().into_iter().chain([self.original.clone()])
+    }
 }
 
 impl Shape {
@@ -90,6 +103,16 @@ impl Rule {
 }
 
 impl Schema {
+    /// Returns the marker of an index in the partition of a slot, or else in the first partition of the database.
+    pub fn marker_near(&self, slot: Option<Slot>, index: u32) -> Marker {
+        let slot = slot.unwrap_or(self.options.slots.bounds().0);
+        let (founding, (serving, _)) = (self.first_slot(slot), self.serving_partition(slot));
+        Marker {
+            original: marker(founding, index),
+            copy: (serving > founding).then(|| marker(serving, index)),
+        }
+    }
+
     pub fn lookup(&self, of_edges: bool, label: &str, filters: &[Filter]) -> Option<Lookup> {
         let shapes = Vec::from_iter(
             filters
@@ -132,17 +155,15 @@ impl Schema {
         let is_hashed = rule.definition.kind.is_unique();
         let range = |prefix: &Prefix| match &open {
             Some(tests) => Some((bounded(prefix, tests)?, None)),
-            None => Some((prefix.range(&[]), is_hashed.then(|| prefix.hashed_slot()))),
+            None => Some((prefix.range(&[]), is_hashed.then(|| self.unique_slot(prefix)))),
         };
         let ranges = Vec::from_iter(prefixes.iter().filter_map(range));
         // In a partition that is asked anyway.
-        let slot = ranges.first().and_then(|(_, slot)| *slot).unwrap_or(Slot::FIRST);
-        let (founding, (serving, _)) = (self.first_slot(slot), self.serving_partition(slot));
+        let slot = ranges.first().and_then(|(_, slot)| *slot);
         Lookup {
             ranges,
             index: rule.id,
-            marker: marker(founding, rule.id),
-            marker_copy: (serving > founding).then(|| marker(serving, rule.id)),
+            marker: self.marker_near(slot, rule.id),
             is_hashed,
             has_whole_values: open.is_none(),
         }
@@ -165,7 +186,7 @@ impl Lookup {
         Some(match slot {
             Some(slot) => vec![scan(slot)],
             None if self.is_hashed => vec![Read::ScanSlots(SlotScan::everywhere(range.clone(), limit, false))],
-            None => schema.first_slots().map(scan).collect(),
+            None => schema.entry_slots().map(scan).collect(),
         })
     }
 }

@@ -18,7 +18,7 @@ pub use area::Area;
 pub use change::Refusal;
 pub use entry::{Entry, Violation};
 pub use language::Language;
-pub use lookup::{Choice, Lookup, Shape};
+pub use lookup::{Choice, Lookup, Marker, Shape};
 pub use options::{DatabaseLimits, DatabaseOptions};
 pub use property_types::{PropertyTypes, SCALAR_TYPES, scalar_type_of};
 pub use search::{Analyzer, Digest, Indexed, MAX_DIMENSIONS, Method, Quantization, Search, Similarity};
@@ -225,8 +225,14 @@ impl Schema {
         rule.state == State::Online && rule.since <= self.fenced
     }
 
-    /// Returns the first slot of each partition that serves.
+    /// Returns the first slot of each serving partition in which the database has slots.
     pub fn serving_slots(&self) -> &[Slot] {
+        let (all, (first, last)) = (self.all_serving_slots(), self.options.slots.bounds());
+        let end_of = |slot: Slot| all.partition_point(|start| *start <= slot);
+        &all[end_of(first).saturating_sub(1)..end_of(last)]
+    }
+
+    fn all_serving_slots(&self) -> &[Slot] {
         match self.serving_slots.is_empty() {
             true => &[Slot::FIRST],
             false => &self.serving_slots,
@@ -235,7 +241,7 @@ impl Schema {
 
     /// Returns the first slot of the serving partition that has a slot, and the number of its slots.
     pub fn serving_partition(&self, slot: Slot) -> (Slot, u16) {
-        let slots = self.serving_slots();
+        let slots = self.all_serving_slots();
         let next = slots.partition_point(|first| *first <= slot);
         let first = slots[..next].last().copied().unwrap_or(Slot::FIRST);
         let end = slots.get(next).map_or(Slot::LAST.number() + 1, |next| next.number());
@@ -245,6 +251,13 @@ impl Schema {
     /// Returns the first slot of each founding partition.
     pub fn first_slots(&self) -> impl Iterator<Item = Slot> + '_ {
         std::iter::once(Slot::FIRST).chain(self.later_slots.iter().copied())
+    }
+
+    /// Returns the slots under which the database can have entries of plain indexes.
+    pub fn entry_slots(&self) -> impl Iterator<Item = Slot> + '_ {
+        let (first, last) = self.options.slots.bounds();
+        let wanted = self.first_slot(first)..=last;
+        self.first_slots().filter(move |slot| wanted.contains(slot))
     }
 
     /// Returns the first slot of the founding partition that has a slot.

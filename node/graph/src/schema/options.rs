@@ -6,12 +6,26 @@ use serde::{Deserialize, Serialize};
 
 use super::Schema;
 use crate::limits::shortened;
+use crate::placement::{DatabaseSlots, Placement};
 use crate::value::{Properties, Value};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DatabaseOptions {
     pub is_read_only: bool,
     pub limits: DatabaseLimits,
+    pub slots: DatabaseSlots,
+}
+
+impl DatabaseOptions {
+    /// Returns the options that differ from their defaults, without the access mode.
+    pub fn to_map(self) -> Properties {
+        let mut map = self.limits.to_map();
+        let placement = self.slots.placement();
+        if placement != Placement::default() {
+            map.insert("placement".to_owned(), Value::String(placement.to_string()));
+        }
+        map
+    }
 }
 
 /// The limits of a database. One that is none does not apply.
@@ -48,7 +62,7 @@ impl DatabaseLimits {
         let found = all.into_iter().find(|(own, ..)| own.eq_ignore_ascii_case(name));
         let unknown = || {
             format!(
-                "a database has no option {:?}: its options are {names}",
+                "a database has no option {:?}: its options are {names} and placement",
                 shortened(name)
             )
         };
@@ -108,7 +122,7 @@ mod tests {
         options.limits.set("MAXTRANSACTIONS", &Value::Integer(50)).unwrap();
         let mut schema = Schema::default();
         schema.set_options(options);
-        let bytes = [2, 1, 0, 0, 0, 0, 1, 50, 0, 0, 0];
+        let bytes = [2, 1, 0, 0, 0, 0, 1, 50, 0, 0, 0, 0];
         assert_eq!(schema.encode(), bytes);
         assert_eq!(Schema::decode(&bytes, &[]).unwrap(), schema);
         assert_eq!(schema.for_followers().unbuilt().unwrap(), schema);

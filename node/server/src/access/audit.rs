@@ -1,7 +1,6 @@
 //! Which actions of a caller reach the audit log, and what their lines say.
 
 use kotoba_gateway::cypher::{AuditRecord, AuditedAction};
-use kotoba_graph::limits::shortened;
 use kotoba_state::meta::{LEVEL_OF_TENANTS, Role};
 
 use super::table::{self, Call};
@@ -9,10 +8,13 @@ use super::{Caller, Login, Principal, Refusal};
 use crate::audit::{Entry, Event};
 use crate::config::Audited;
 
+/// A client chooses the name, and no database has a longer one.
+const MAX_NAME_CHARACTERS: usize = 63;
+
 impl Caller {
     /// Returns this caller with the database that its lines name.
     pub fn about(mut self, database: &str) -> Self {
-        self.database = Some(shortened(database).into());
+        self.database = Some(String::from_iter(database.chars().take(MAX_NAME_CHARACTERS)).into());
         self
     }
 

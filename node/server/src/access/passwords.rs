@@ -23,7 +23,7 @@ const FORGOTTEN_AFTER: Duration = Duration::from_secs(300);
 const LONGEST_WAIT: Duration = Duration::from_secs(2);
 /// For its turn at its address, and again for a processor.
 const TURN_WITHIN: Duration = Duration::from_secs(5);
-/// Beyond this number, the shortest penalty is forgotten.
+/// Beyond this number, the users at one address share a penalty. No penalty ends early, or a guesser could displace its own.
 const MAX_PENALTIES: usize = 4_096;
 /// The addresses are spread over so many turns. One address hashes one password at a time, and leaves a processor to others.
 const ADDRESS_TURNS: usize = 64;
@@ -50,6 +50,8 @@ pub struct Passwords {
     remembered: Mutex<std::collections::HashSet<Hash>>,
     /// The keys are digests of an address and a name. A name that is no user's is treated like any other.
     penalties: Mutex<HashMap<Hash, Arc<tokio::sync::Mutex<Penalty>>>>,
+    /// These apply to the names for which `penalties` has no room.
+    shared_penalties: [Arc<tokio::sync::Mutex<Penalty>>; ADDRESS_TURNS],
     address_turns: [tokio::sync::Mutex<()>; ADDRESS_TURNS],
     processors: Arc<Semaphore>,
 }
@@ -69,6 +71,7 @@ impl Default for Passwords {
             key: rand::random(),
             remembered: Mutex::default(),
             penalties: Mutex::default(),
+            shared_penalties: std::array::from_fn(|_| Arc::default()),
             address_turns: std::array::from_fn(|_| tokio::sync::Mutex::default()),
             processors: Arc::new(Semaphore::new(HASHES_AT_ONCE)),
         }
@@ -115,8 +118,7 @@ impl Passwords {
         if lock(&self.remembered).contains(&digest) {
             return Verdict::Right;
         }
-        let of_address = self.digest("", &from.to_string(), &PasswordHash::default());
-        let turn = &self.address_turns[usize::from(of_address.as_bytes()[0]) % ADDRESS_TURNS];
+        let turn = &self.address_turns[self.turn_of(from)];
         // Charged first: a remembered password is answered at once, so a client could guess by hanging up.
         let before = (penalty.length, penalty.until);
         penalty.raise();
@@ -165,15 +167,21 @@ impl Passwords {
         remembered.insert(digest);
     }
 
+    fn turn_of(&self, from: IpAddr) -> usize {
+        let of_address = self.digest("", &from.to_string(), &PasswordHash::default());
+        usize::from(of_address.as_bytes()[0]) % ADDRESS_TURNS
+    }
+
     fn penalty_of(&self, from: IpAddr, user: &str) -> Arc<tokio::sync::Mutex<Penalty>> {
         let key = self.digest(user, &from.to_string(), &PasswordHash::default());
         let mut penalties = lock(&self.penalties);
         if penalties.len() >= MAX_PENALTIES && !penalties.contains_key(&key) {
-            // Those that are in use stay. The number of connections bounds them.
-            let idle = penalties.iter().filter(|(_, penalty)| Arc::strong_count(penalty) == 1);
-            let lengths = idle.filter_map(|(key, penalty)| Some((penalty.try_lock().ok()?.present_length(), *key)));
-            if let Some((_, shortest)) = lengths.min_by_key(|(length, _)| *length) {
-                penalties.remove(&shortest);
+            // Those that are in use stay.
+            penalties.retain(|_, penalty| {
+                Arc::strong_count(penalty) > 1 || !penalty.try_lock().is_ok_and(|penalty| penalty.is_forgotten())
+            });
+            if penalties.len() >= MAX_PENALTIES {
+                return self.shared_penalties[self.turn_of(from)].clone();
             }
         }
         penalties.entry(key).or_default().clone()
@@ -183,14 +191,6 @@ impl Passwords {
 impl Penalty {
     fn is_forgotten(&self) -> bool {
         self.until.is_none_or(|until| until + FORGOTTEN_AFTER < Instant::now())
-    }
-
-    fn present_length(&self) -> Duration {
-        if self.is_forgotten() {
-            Duration::ZERO
-        } else {
-            self.length
-        }
     }
 
     fn note_wrong(&mut self, digest: Hash) {
@@ -281,19 +281,22 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn the_table_of_penalties_is_bounded_and_keeps_the_long_ones() {
+    async fn the_table_of_penalties_is_bounded_and_keeps_every_penalty() {
         let passwords = Passwords::default();
         let address = IpAddr::V4(1.into());
-        for _ in 0..3 {
-            passwords.penalty_of(address, "ada").lock().await.raise();
-        }
+        passwords.penalty_of(address, "ada").lock().await.raise();
         for name in 0..MAX_PENALTIES + 10 {
-            passwords.penalty_of(address, &name.to_string()).lock().await.raise();
+            for _ in 0..2 {
+                passwords.penalty_of(address, &name.to_string()).lock().await.raise();
+            }
         }
         assert_eq!(lock(&passwords.penalties).len(), MAX_PENALTIES);
+        let length_of = async |name| passwords.penalty_of(address, name).lock().await.length;
         assert_eq!(
-            passwords.penalty_of(address, "ada").lock().await.length,
-            4 * FIRST_PENALTY
+            (length_of("ada").await, length_of("bob").await),
+            (FIRST_PENALTY, LAST_PENALTY)
         );
+        tokio::time::sleep(2 * FORGOTTEN_AFTER).await;
+        assert_eq!(length_of("bob").await, Duration::ZERO);
     }
 }

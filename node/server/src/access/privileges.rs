@@ -70,9 +70,14 @@ impl Caller {
     }
 
     /// Refuses a caller who is denied one of the databases. Backups and batches of changes read all of them together.
+    ///
+    /// The denial of a dropped database counts too, because its changes can still be read.
     pub fn require_all_databases(&self) -> Result<(), Refusal> {
         let catalogue = self.authorizer.catalogue().ok_or(Refusal::Starting)?;
-        names_of_databases(&catalogue).try_for_each(|name| self.require_in(name, Actions::READING))
+        let of_roles = catalogue.access.roles.roles.values().flatten();
+        let denied = of_roles.filter(|(_, privileges)| privileges.denied != Actions::NONE);
+        let mut names = names_of_databases(&catalogue).chain(denied.map(|(name, _)| name.as_str()));
+        names.try_for_each(|name| self.require_in(name, Actions::READING))
     }
 
     /// Returns the client of a connection with the share of this caller.

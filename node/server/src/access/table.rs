@@ -119,7 +119,7 @@ pub const GRPC: [Call; 90] = [
     quiet("/kotoba.v1.IssuerService/ListIssuers", Need::IssuerKeys),
     quiet("/kotoba.v1.ResourceService/ListResources", Need::Admin),
     quiet("/kotoba.v1.ResourceService/CreateDatabase", Need::Admin),
-    quiet("/kotoba.v1.ResourceService/CopyDatabase", Need::Admin),
+    quiet("/kotoba.v1.ResourceService/CreateDatabaseWithOptions", Need::Admin),
     quiet("/kotoba.v1.ResourceService/NoteDatabase", Need::Admin),
     quiet("/kotoba.v1.ResourceService/SetDatabaseLimits", Need::Admin),
     quiet("/kotoba.v1.ResourceService/DropDatabase", Need::Admin),

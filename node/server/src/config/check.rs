@@ -291,6 +291,10 @@ impl QuerySettings {
                 .to_string()
                 .parse()
                 .map_err(|_| Impossible::new("queries.default_language", "must be 5 or 25"))?,
+            default_placement: self
+                .default_placement
+                .map_or(Ok(default.default_placement), |placement| placement.parse())
+                .map_err(|rule| Impossible::new("queries.default_placement", rule))?,
             neo4j_version: neo4j_version
                 .parse()
                 .map_err(|rule| Impossible::new("queries.neo4j_version", rule))?,
@@ -584,6 +588,7 @@ mod tests {
             ("queries.max_rows = 0", "queries.max_rows"),
             ("queries.disabled_rules = \"joins\"", "queries.disabled_rules"),
             ("queries.default_language = 7", "queries.default_language"),
+            ("queries.default_placement = 'near'", "queries.default_placement"),
             ("queries.neo4j_version = \"4.4\"", "queries.neo4j_version"),
             ("queries.memory_mib = 1", "queries.memory_mib"),
             ("log.filter = \"=?=\"", "log.filter"),

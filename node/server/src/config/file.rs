@@ -416,6 +416,14 @@ pub struct QuerySettings {
         env = "KOTOBA_QUERY_DEFAULT_LANGUAGE"
     )]
     pub default_language: Option<u32>,
+    /// Placement of a new database whose creation names none: spread or together
+    #[arg(
+        id = "queries.default_placement",
+        long = "default-placement",
+        value_name = "PLACEMENT",
+        env = "KOTOBA_DEFAULT_PLACEMENT"
+    )]
+    pub default_placement: Option<String>,
     /// Version of Neo4j that clients are told: 5.26.0, 2026.08.0 or auto. With auto, it is 2026.08.0 unless the cluster
     /// was founded by a release before 0.4
     #[arg(

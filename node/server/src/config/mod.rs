@@ -226,6 +226,7 @@ impl Config {
                 max_rows: Some(self.queries.max_rows),
                 disabled_rules: Some(self.queries.rules.disabled().join(",")),
                 default_language: Some(self.queries.default_language.number()),
+                default_placement: Some(self.queries.default_placement.to_string()),
                 neo4j_version: Some(self.queries.neo4j_version.setting().to_owned()),
                 slow_ms: millis(self.queries.slow.unwrap_or_default()),
                 memory_mib: if self.queries.is_memory_fixed {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use kotoba_gateway::cypher::{AuditRecord, AuditedAction};
-use kotoba_graph::schema::Schema;
+use kotoba_graph::schema::{DatabaseOptions, Schema};
 use kotoba_graph::short_id::USABLE_SEQUENCES;
 use kotoba_proto::error::status;
 use kotoba_proto::v1::backup_service_server::BackupService;
@@ -20,8 +20,8 @@ use kotoba_state::kv::{LivePair, slot_of};
 use kotoba_state::meta::driver::should_double_for_restore;
 use kotoba_state::meta::{
     self, Catalogue, ClusterSchema, Command, GrowthCommand, Hold, LEVEL_OF_BACKUPS, LEVEL_OF_BLOCKS,
-    LEVEL_OF_DATABASES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SEARCH_OPTIONS, LEVEL_OF_SUBSTRINGS, MAX_DATABASES,
-    RestoredBackup, check_database_name,
+    LEVEL_OF_DATABASES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SEARCH_OPTIONS, LEVEL_OF_SUBSTRINGS, LEVEL_OF_TENANTS,
+    MAX_DATABASES, RestoredBackup, check_database_name,
 };
 use kotoba_state::placement::{MAX_PARTITIONS, SLOTS};
 use kotoba_transaction::routing::call_by_key;
@@ -373,9 +373,11 @@ fn unbuilt_schema(bytes: &[u8], level: u32) -> Option<(Vec<u8>, bool)> {
     let others = all.databases.values_mut().map(|listed| &mut listed.rules);
     for rules in others.chain([&mut all.default_rules]) {
         let schema = Schema::decode(rules, &[]).ok()?.unbuilt().ok()?;
+        let has_options = schema.options != DatabaseOptions::default();
         is_too_new |= level < LEVEL_OF_LARGE_SCHEMAS && schema.needs_level_2()
+            || level < LEVEL_OF_TENANTS && has_options
             || level < LEVEL_OF_SEARCH_OPTIONS && schema.has_options_of_level_3();
-        *rules = if schema.rules.is_empty() {
+        *rules = if schema.rules.is_empty() && !has_options {
             Vec::new()
         } else if level >= LEVEL_OF_SUBSTRINGS {
             schema.with_substrings().encode()

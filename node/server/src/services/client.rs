@@ -126,7 +126,12 @@ impl ClusterService for ClientEndpoint {
             ExecuteOperationResponse {
                 results: convert::results(&outcome.results),
                 bookmark: outcome.bookmark.0,
-                ..home_slots::advice(&running.catalogue.get(), running.clock.now_ms(), asked.shares_commits())
+                ..home_slots::advice(
+                    &running.catalogue.get(),
+                    asked.slots(),
+                    running.clock.now_ms(),
+                    asked.shares_commits(),
+                )
             },
         ))
     }

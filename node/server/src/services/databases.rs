@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use futures::TryStreamExt;
 use kotoba_gateway::{DatabaseRestore, Gateway};
-use kotoba_graph::limits::shortened;
 use kotoba_proto::calls::DATABASE_KEY;
 use kotoba_proto::error::status;
 use kotoba_proto::v1::database_service_server::DatabaseService;
@@ -53,6 +52,8 @@ impl ClientEndpoint {
     }
 }
 
+const MAX_LOGGED_SOURCE_BYTES: usize = 512;
+
 #[tonic::async_trait]
 impl DatabaseService for ClientEndpoint {
     async fn get_database(&self, request: Request<GetDatabaseRequest>) -> Answer<GetDatabaseResponse> {
@@ -72,7 +73,8 @@ impl DatabaseService for ClientEndpoint {
         let (_, extensions, request) = request.into_parts();
         let (caller, call) = caller_of(&extensions)?.clone();
         let name = normal_database_name(&request.name);
-        let detail = format!("a restore from {} is requested", shortened(&request.source));
+        let source = &request.source[..request.source.floor_char_boundary(MAX_LOGGED_SOURCE_BYTES)];
+        let detail = format!("a restore from {source} is requested");
         caller.about(&name).audit_change(call.path, &detail);
         let restore = DatabaseRestore {
             name,

@@ -5,6 +5,8 @@
 
 use std::time::Duration;
 
+use kotoba_graph::id::Slot;
+use kotoba_graph::placement::DatabaseSlots;
 use kotoba_proto::cluster::open_slot;
 use kotoba_proto::v1::ExecuteOperationResponse;
 use kotoba_state::meta::Catalogue;
@@ -13,7 +15,12 @@ use kotoba_state::meta::Catalogue;
 const EDGE_SLOT_FACTOR: u32 = 16;
 
 /// An answer that holds only the advice.
-pub fn advice(catalogue: &Catalogue, now_ms: u64, shares_commits: bool) -> ExecuteOperationResponse {
+pub fn advice(
+    catalogue: &Catalogue,
+    slots: DatabaseSlots,
+    now_ms: u64,
+    shares_commits: bool,
+) -> ExecuteOperationResponse {
     let members = catalogue.members.values().filter(|member| member.is_well()).count();
     let copies = catalogue
         .settings
@@ -22,10 +29,11 @@ pub fn advice(catalogue: &Catalogue, now_ms: u64, shares_commits: bool) -> Execu
     // As many slots side by side as partitions can work on members of their own.
     let lanes = (members as u32 / copies.max(1)).max(1);
     let (now, lane) = (Duration::from_millis(now_ms), rand::random_range(0..lanes));
+    let slot_at = |time| Slot::new(open_slot(time, lane)).map(|slot| u32::from(slots.fold(slot).number()));
     #[expect(deprecated, reason = "released clients compute the same slots from these")]
     ExecuteOperationResponse {
-        create_slot: Some(open_slot(now, lane).into()),
-        edge_slot: shares_commits.then(|| open_slot(now / EDGE_SLOT_FACTOR, lane).into()),
+        create_slot: slot_at(now),
+        edge_slot: slot_at(now / EDGE_SLOT_FACTOR).filter(|_| shares_commits),
         open_slots: Some(lanes),
         in_company: shares_commits,
         ..ExecuteOperationResponse::default()
@@ -38,11 +46,14 @@ mod tests {
 
     #[test]
     fn slots_stay_for_their_time_and_edges_have_one_only_under_load() {
-        let at = |ms: u64| advice(&Catalogue::default(), 1_700_000_000_000 + ms, true);
+        let at = |ms: u64| advice(&Catalogue::default(), DatabaseSlots::ALL, 1_700_000_000_000 + ms, true);
         assert_eq!(at(0).create_slot, at(99).create_slot);
         assert_ne!(at(0).create_slot, at(100).create_slot);
         assert_eq!(at(0).edge_slot, at(1_599).edge_slot);
         assert_ne!(at(0).edge_slot, at(1_600).edge_slot);
-        assert_eq!(advice(&Catalogue::default(), 0, false).edge_slot, None);
+        assert_eq!(
+            advice(&Catalogue::default(), DatabaseSlots::ALL, 0, false).edge_slot,
+            None
+        );
     }
 }

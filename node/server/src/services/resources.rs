@@ -1,7 +1,8 @@
 //! The calls with which the operator manages databases and users. Its certificate cannot run Cypher.
 
 use kotoba_gateway::cypher::Failure;
-use kotoba_gateway::{DatabaseCopy, Existing, Gateway};
+use kotoba_gateway::{DatabaseCopy, Existing, Gateway, NewDatabase};
+use kotoba_graph::placement::Placement;
 use kotoba_graph::schema::DatabaseLimits;
 use kotoba_proto::SERVICE_ACCOUNT_ISSUER;
 use kotoba_proto::error::status;
@@ -43,6 +44,7 @@ impl ResourceService for ClientEndpoint {
             is_online: row.is_online(),
             is_restoring: row.restore.is_some(),
             limits: Some(limits_in(&row.schema)),
+            is_placed_together: Gateway::options_in(&row.schema).slots.placement() == Placement::Together,
         });
         let access = &catalogue.access;
         Ok(Response::new(ListResourcesResponse {
@@ -51,41 +53,58 @@ impl ResourceService for ClientEndpoint {
             anonymous: access.anonymous.map(role_message).unwrap_or_default().into(),
             accepts_service_accounts: access.issuers.contains_key(SERVICE_ACCOUNT_ISSUER),
             withholds_load: catalogue.founding_level >= LEVEL_OF_TENANTS,
+            knows_load: catalogue.level >= LEVEL_OF_TENANTS,
         }))
     }
 
     async fn create_database(&self, request: Request<CreateDatabaseRequest>) -> Answer<CreateDatabaseResponse> {
-        let (_, extensions, CreateDatabaseRequest { name, note }) = request.into_parts();
-        check_note(&note).map_err(invalid)?;
-        check_database_name(&name).map_err(invalid)?;
-        let gateway = self.gateway()?;
-        let detail = format!("database {name} is created with the note {note:?}");
-        let database = name.clone();
-        let creation = async move { gateway.create_noted_database(&name, &note).await.map(drop) };
-        audited(&extensions, &database, detail, creation).await?;
-        Ok(Response::new(CreateDatabaseResponse {}))
+        let request = request.map(
+            |CreateDatabaseRequest { name, note }| v1::CreateDatabaseWithOptionsRequest {
+                name,
+                note,
+                ..Default::default()
+            },
+        );
+        self.create_database_with_options(request).await
     }
 
-    async fn copy_database(&self, request: Request<v1::CopyDatabaseRequest>) -> Answer<CreateDatabaseResponse> {
+    async fn create_database_with_options(
+        &self,
+        request: Request<v1::CreateDatabaseWithOptionsRequest>,
+    ) -> Answer<CreateDatabaseResponse> {
         let (_, extensions, request) = request.into_parts();
-        let name = request.name;
-        check_note(&request.note).map_err(invalid)?;
+        let (name, note) = (request.name, request.note);
+        check_note(&note).map_err(invalid)?;
         check_database_name(&name).map_err(invalid)?;
-        check_database_name(&request.source).map_err(invalid)?;
-        let detail = format!(
-            "database {name} is created as a copy of {}, with the note {:?}",
-            request.source, request.note
-        );
-        let copy = DatabaseCopy {
-            name: name.clone(),
-            source: request.source,
-            as_of: request.as_of.map(|text| text.parse()).transpose().map_err(invalid)?,
-            existing: Existing::Keep,
-            note: request.note,
-        };
-        let gateway = self.gateway()?;
-        let creation = async move { gateway.begin_copy(copy, |_| ()).await.map(drop) };
-        audited(&extensions, &name, detail, creation).await?;
+        let placement = request.placement.map(|text| text.parse::<Placement>()).transpose();
+        let placement = placement.map_err(|rule| invalid(format!("the placement {rule}")))?;
+        let mut detail = format!("database {name} is created with the note {note:?}");
+        detail.extend(placement.map(|placement| format!(", placement is {placement}")));
+        let (gateway, database) = (self.gateway()?, name.clone());
+        if let Some(source) = request.source {
+            check_database_name(&source).map_err(invalid)?;
+            detail += &format!(", as a copy of {source}");
+            let copy = DatabaseCopy {
+                name,
+                source,
+                as_of: request.as_of.map(|text| text.parse()).transpose().map_err(invalid)?,
+                placement,
+                existing: Existing::Keep,
+                note,
+            };
+            let creation = async move { gateway.begin_copy(copy, |_| ()).await.map(drop) };
+            audited(&extensions, &database, detail, creation).await?;
+        } else if request.as_of.is_some() {
+            return Err(invalid("as_of needs a source".to_owned()));
+        } else {
+            let new = NewDatabase {
+                placement,
+                note,
+                ..NewDatabase::default()
+            };
+            let creation = async move { gateway.create_database(&name, Existing::Keep, new).await.map(drop) };
+            audited(&extensions, &database, detail, creation).await?;
+        }
         Ok(Response::new(CreateDatabaseResponse {}))
     }
 

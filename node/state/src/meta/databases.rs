@@ -214,10 +214,10 @@ impl Databases {
             .map(|(number, listed)| (*number, listed.is_hidden)))
     }
 
-    /// Adds the databases of another cluster under their numbers. With `has_rules`, their rules must be unbuilt.
-    pub(super) fn add_all(&mut self, source: &ClusterSchema, has_rules: bool) {
+    /// Adds the databases of another cluster under their numbers. Their rules must be unbuilt.
+    pub(super) fn add_all(&mut self, source: &ClusterSchema) {
         for (number, listed) in &source.databases {
-            let bytes = if has_rules { listed.rules.clone() } else { Vec::new() };
+            let bytes = listed.rules.clone();
             let row = Database {
                 name: listed.name.clone(),
                 schema: StoredSchema {
@@ -390,7 +390,7 @@ impl Catalogue {
                 Some(_) => {}
             }
         }
-        self.databases.add_all(source, false);
+        self.databases.add_all(source);
         Ok(())
     }
 }

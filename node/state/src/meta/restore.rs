@@ -144,7 +144,7 @@ impl Catalogue {
         match (&restore.phase, to) {
             (from, RestorePhase::Indexing) if *from == before_indexing => {
                 let saved = ClusterSchema::decode(&restore.backup.schema).map_err(|error| error.to_string())?;
-                self.databases.add_all(&saved, true);
+                self.databases.add_all(&saved);
                 if !saved.default_rules.is_empty() {
                     let bytes = saved.default_rules;
                     self.schema = StoredSchema { revision: 1, bytes };

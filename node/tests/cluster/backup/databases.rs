@@ -12,6 +12,7 @@ use super::follower::Pair;
 use super::{command, done, files, graph, refused};
 use crate::changes::recording;
 use crate::changes::workload::Workload;
+use crate::databases::placement::{HOMES, create_placed_shop};
 use crate::databases::{assert_holds, client_in, create, fill, query_in, run_in, wait_for_level};
 
 const NAMES: &str = "SHOW DATABASES YIELD name";
@@ -223,5 +224,76 @@ fn restores_and_followers_carry_the_options_of_a_database_and_are_not_stopped_by
         assert_eq!(query_in(follower, "shop", "CREATE ()"), "EntityLimitReached");
         run_in(follower, "staging", &["CALL db.awaitIndexes()"]);
         assert_holds(follower, "staging", "shop", 19);
+    });
+}
+
+#[test]
+fn restores_and_followers_keep_the_home_of_a_database_also_without_indexes() {
+    const OPTIONS: &str = "SHOW DATABASES YIELD name, options";
+    run(async {
+        let source = recording(1).await;
+        create_placed_shop(&source).await;
+        let bolt = &mut Bolt::connect(source.bolt(1));
+        fill(bolt, "shop", 20);
+        let folder = tempfile::tempdir().unwrap();
+        done(command(&source, folder.path(), "backup create all")).await;
+        let whole = Cluster::with(Default::default(), 1, 3).await;
+        done(command(&whole, folder.path(), "restore all")).await;
+        let restored = &mut Bolt::connect(whole.bolt(1));
+        assert_eq!(restored.query(OPTIONS), bolt.query(OPTIONS));
+        done(command(&whole, folder.path(), "restore all --database shop --as old")).await;
+
+        let pair = Pair::new(source, 1).await;
+        let (carrier, follower) = (pair.run(), &mut Bolt::connect(pair.follower.bolt(1)));
+        run_in(
+            bolt,
+            "system",
+            &["CREATE DATABASE bank OPTIONS {placement: 'together'}"],
+        );
+        fill(bolt, "bank", 20);
+        pair.caught_up().await;
+        kill(carrier);
+        done(pair.follow("promote")).await;
+        let check = |bolt: &mut Bolt, name, owner, homes| {
+            run_in(bolt, name, &["CALL db.awaitIndexes()"]);
+            assert_holds(bolt, name, owner, 20);
+            assert_eq!(
+                query_in(bolt, name, "CREATE (:Item {k: 7})"),
+                "ConstraintValidationFailed"
+            );
+            run_in(
+                bolt,
+                name,
+                &["UNWIND range(21, 40) AS k CREATE (:Item {k: k})-[:NEXT]->()"],
+            );
+            assert_eq!(query_in(bolt, name, HOMES), homes, "{name}");
+        };
+        check(restored, "shop", "shop", "[32]");
+        check(restored, "old", "shop", "[32]");
+        check(follower, "shop", "shop", "[32]");
+        check(follower, "bank", "bank", "[16]");
+    });
+}
+
+#[test]
+fn a_follower_passes_the_drop_of_a_database_whose_relationships_have_large_values() {
+    run(async {
+        let source = recording(1).await;
+        create(&source, "shop").await;
+        let bolt = &mut Bolt::connect(source.bolt(1));
+        let pair = Pair::new(source, 1).await;
+        let carrier = pair.run();
+        let large = "UNWIND range(1, 3) AS k CREATE ()-[:R {text: apoc.text.repeat('x', 600000)}]->()";
+        run_in(bolt, "shop", &[large, "DROP DATABASE shop"]);
+        until("the deletion of the keys", || async {
+            let rows = pair.source.running(1).catalogue.get().databases.rows.len();
+            ensure(rows == 0, || format!("{rows} rows"))
+        })
+        .await;
+        run_in(bolt, "neo4j", &["CREATE (:Later)"]);
+        pair.caught_up().await;
+        kill(carrier);
+        let follower = &mut Bolt::connect(pair.follower.bolt(1));
+        assert_eq!(follower.query("MATCH (n:Later) RETURN count(n)"), "1");
     });
 }

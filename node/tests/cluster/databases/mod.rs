@@ -5,6 +5,7 @@ mod copies;
 mod full_disk;
 mod life_cycle;
 mod options;
+pub mod placement;
 
 use kotoba_harness::bolt::{Bolt, last_word, map};
 use kotoba_harness::cluster::Cluster;

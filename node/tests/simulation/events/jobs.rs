@@ -55,8 +55,11 @@ impl Events {
         self.requests.spawn_blocking(move || {
             let run = |statement: String| Session::new(&clients, "strong").run(&statement, Value::Null);
             let count = || run(format!("USE {name} MATCH (n:Done) RETURN count(n)"));
-            for command in ["CREATE", "CREATE OR REPLACE"] {
-                run(format!("{command} DATABASE {name}")).ok()?;
+            for (command, placement) in [("CREATE", "spread"), ("CREATE OR REPLACE", "together")] {
+                run(format!(
+                    "{command} DATABASE {name} OPTIONS {{placement: '{placement}'}}"
+                ))
+                .ok()?;
                 assert_eq!(count().ok()?, [[Value::from(0)]], "{name} is not empty");
                 run(format!(
                     "USE {name} UNWIND range(1, 20) AS i CREATE (:Done {{number: i}})"
@@ -73,19 +76,25 @@ impl Events {
         });
     }
 
-    /// Fills a database to its limit, makes it read-only and copies it, each step at any member.
+    /// Fills a database to its limit, makes it read-only and copies it with any placement, each step at any member.
     pub(super) fn copy_database(&mut self) {
         // A collection of garbage can take the snapshot of a copy, which is then dropped.
         const TOLERATED: &[&str] = &[code::DATABASE_FULL, code::ACCESS_MODE, code::DATABASE_NOT_FOUND];
         const PAIRS: &str = "UNWIND range(1, 20) AS i CREATE (:Done {number: i})-[:NEXT]->(:Done {number: -i})";
-        const CONTENTS: &str =
-            "MATCH (n) OPTIONAL MATCH (n)-[r]->(m) RETURN id(n), n.number, id(r), id(m) ORDER BY id(n)";
+        let [first, second] =
+            rand::random::<[bool; 2]>().map(|is_placed| if is_placed { "together" } else { "spread" });
+        let ids = if first == second { ", id(n), id(r), id(m)" } else { "" };
+        let contents =
+            format!("MATCH (n) OPTIONAL MATCH (n)-[r]->(m) RETURN n.number, m.number{ids} ORDER BY n.number");
         let (clients, name) = (self.clients.clone(), format!("tenant{}", rand::random::<u32>()));
         self.requests.spawn_blocking(move || {
             let session = || Session::new(&clients, "strong").tolerating(TOLERATED);
             let run = |statement: String| session().run(&statement, Value::Null);
-            let limits = "{maxEntities: 60, maxTransactions: 4, maxMemoryMib: 16}";
-            run(format!("CREATE DATABASE {name} OPTIONS {limits}")).ok()?;
+            let limits = "maxEntities: 60, maxTransactions: 4, maxMemoryMib: 16";
+            run(format!(
+                "CREATE DATABASE {name} OPTIONS {{{limits}, placement: '{first}'}}"
+            ))
+            .ok()?;
             run(format!("USE {name} {PAIRS}")).ok()?;
             // Every member has counted again after this time.
             std::thread::sleep(Duration::from_secs(2));
@@ -96,10 +105,13 @@ impl Events {
             run(format!("ALTER DATABASE {name} SET ACCESS READ ONLY")).ok()?;
             let deletion = run(format!("USE {name} MATCH (n) DETACH DELETE n"));
             assert!(deletion.is_err(), "{name} is read-only, and has taken a write");
-            run(format!("CREATE DATABASE copy{name} AS COPY OF {name}")).ok()?;
-            let copied = run(format!("USE copy{name} {CONTENTS}")).ok()?;
+            run(format!(
+                "CREATE DATABASE copy{name} AS COPY OF {name} OPTIONS {{placement: '{second}'}}"
+            ))
+            .ok()?;
+            let copied = run(format!("USE copy{name} {contents}")).ok()?;
             assert_eq!(copied.len(), 40, "the copy of {name} is not whole");
-            assert_eq!(copied, run(format!("USE {name} {CONTENTS}")).ok()?);
+            assert_eq!(copied, run(format!("USE {name} {contents}")).ok()?);
             run(format!("DROP DATABASE {name}")).ok()?;
             run(format!("DROP DATABASE copy{name}")).ok()?;
             Some(Effect::DatabaseCopy)

@@ -25,7 +25,7 @@ use crate::coordinator::outcomes::Phases;
 use crate::message::{
     Failure, OnePhase, OnePhaseReply, Refresh, RefreshReply, RemotePartition, RemoteReads, Reply, Request,
 };
-use crate::routing::{call_by_key, has_copies, home_slot, partition_of_key, spread, stored_span};
+use crate::routing::{call_by_key, has_copies, home_slot, partition_of_key, spread_within, stored_span};
 
 /// How long the truth about a commit is asked for before it is called unknown.
 const ASK_OUTCOME_FOR: Duration = Duration::from_secs(10);
@@ -87,7 +87,7 @@ impl<'a> Transaction<'a> {
             .chain(changed.map(|(key, _)| Span::Key(key.clone())))
             .map(|span| stored_span(self.coordinator.database, span));
         let layout = self.coordinator.partitions.layout();
-        let mut spans = Vec::from_iter(spans.flat_map(|span| spread(&layout, span)));
+        let mut spans = Vec::from_iter(spans.flat_map(|span| spread_within(&layout, self.coordinator.slots, span)));
         let now = self.coordinator.timestamp().await.map_err(CommitError::Unavailable)?;
         while !spans.is_empty() {
             let mut parts = BTreeMap::<PartitionId, Part>::new();
@@ -104,6 +104,7 @@ impl<'a> Transaction<'a> {
     pub(super) fn commit_for(mut self, writes: Writes, sharing: u64) -> BoxFuture<'a, Result<Timestamp, CommitError>> {
         Box::pin(async move {
             let (outcomes, database) = (self.coordinator.outcomes(), self.coordinator.database);
+            self.coordinator.check_slots(&writes)?;
             let writes = self.coordinator.stored_writes(writes);
             if !database.is_default() {
                 self.spans = self.spans.drain(..).map(|span| stored_span(database, span)).collect();
@@ -203,7 +204,7 @@ impl<'a> Transaction<'a> {
             parts.entry(partition).or_default().conditions.push(condition);
         }
         for span in mem::take(&mut self.spans) {
-            for (partition, span) in spread(layout, span) {
+            for (partition, span) in spread_within(layout, self.coordinator.slots, span) {
                 let part = parts.entry(partition).or_default();
                 // What is written is looked at anyway, and no other transaction may have written it since either.
                 if !matches!(&span, Span::Key(key) if part.writes.contains_key(key)) {

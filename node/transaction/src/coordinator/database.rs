@@ -3,28 +3,76 @@
 //! A drop writes a tombstone into every partition, in one transaction. A commit requires that its primary has none. The first
 //! round of reads at a snapshot also reads one tombstone. So a member whose catalogue lags never serves a dropped database, and no
 //! reader sees one that is partly deleted.
+//!
+//! A database that has a home reads and locks only in the partitions of that home. So a commit must not write a record elsewhere.
 
 use std::sync::atomic::Ordering::Relaxed;
 
-use kotoba_graph::key::DatabaseId;
+use kotoba_graph::key::{self, DatabaseId};
+use kotoba_graph::placement::DatabaseSlots;
 use kotoba_graph::read::{Answer, Read};
-use kotoba_state::ids::Timestamp;
-use kotoba_state::kv::Condition;
+use kotoba_state::ids::{PartitionId, Timestamp};
+use kotoba_state::kv::{Condition, ConditionKind, Op};
 use kotoba_state::placement::Layout;
 
 use super::local_reads::Step;
 use super::read::Routed;
-use super::{Coordinator, LocalViews, ReadError, ReadFrom, Writes};
+use super::{CommitError, Coordinator, LocalViews, ReadError, ReadFrom, Writes};
 
 /// The value of a tombstone is empty.
 const TOMBSTONE_BYTES: usize = 1 << 10;
 
 impl Coordinator {
-    /// Returns the coordinator of another database on the same member.
+    /// Returns the coordinator of another database on the same member. It reads all slots, which is correct for any database.
     pub fn in_database(&self, database: DatabaseId) -> Self {
         Coordinator {
             database,
+            slots: DatabaseSlots::ALL,
             common: self.common.clone(),
+        }
+    }
+
+    /// Confines this coordinator to the slots of its database.
+    pub fn with_slots(self, slots: DatabaseSlots) -> Self {
+        Coordinator { slots, ..self }
+    }
+
+    pub fn slots(&self) -> DatabaseSlots {
+        self.slots
+    }
+
+    /// Returns the partitions in which the database has slots, in the order of their slots.
+    pub fn own_partitions(&self) -> Vec<PartitionId> {
+        let (first, last) = self.slots.bounds();
+        self.partitions.layout().within(first.number(), last.number()).collect()
+    }
+
+    /// Refuses a record or a unique entry outside the database's slots, because no scan would find it.
+    pub(super) fn check_slots(&self, writes: &Writes) -> Result<(), CommitError> {
+        if self.slots == DatabaseSlots::ALL {
+            return Ok(());
+        }
+        let is_outside = |key: &[u8]| !key::slot_of(key).is_ok_and(|slot| self.slots.contains(slot));
+        // A client can ask for a relationship from an id at which no node can exist.
+        let required = writes
+            .conditions
+            .iter()
+            .filter(|condition| condition.kind == ConditionKind::Exists);
+        let mut required = required.map(|condition| &condition.key);
+        if let Some(node) = required.find(|key| key::is_node(key) && is_outside(key)) {
+            return Err(CommitError::ConditionFailed(node.clone()));
+        }
+        let mut stored = writes
+            .writes
+            .iter()
+            .filter(|(_, op)| **op != Op::Delete)
+            .map(|(key, _)| key);
+        match stored.find(|key| is_outside(key) && (key::is_record(key) || key::index::is_unique_entry(key))) {
+            None => Ok(()),
+            Some(key) => Err(CommitError::Broken(format!(
+                "the key {} lies outside the slots of its database",
+                key::printable(key)
+            ))),
         }
     }
 
@@ -98,16 +146,17 @@ impl Coordinator {
         }
         Ok(step)
     }
-}
 
-/// Adds the read of a tombstone. It goes first to a partition that is asked anyway, and so needs no message of its own.
-pub(super) fn route_tombstone(layout: &Layout, database: DatabaseId, position: usize, routed: &mut Routed) {
-    let partition = routed.keys().next().copied().unwrap_or_else(|| layout.partition_of(0));
-    let key = database.tombstone(layout.slots_of(partition).0);
-    routed
-        .entry(partition)
-        .or_default()
-        .insert(0, (position, Read::Get { key }));
+    /// Adds the read of a tombstone. It goes first to a partition that is asked anyway, and so needs no message of its own.
+    pub(super) fn route_tombstone(&self, layout: &Layout, position: usize, routed: &mut Routed) {
+        let first_own = || layout.partition_of(self.slots.bounds().0.number());
+        let partition = routed.keys().next().copied().unwrap_or_else(first_own);
+        let key = self.database.tombstone(layout.slots_of(partition).0);
+        routed
+            .entry(partition)
+            .or_default()
+            .insert(0, (position, Read::Get { key }));
+    }
 }
 
 /// Removes the read with this position from those that are unanswered. Returns whether it was among them.

@@ -240,8 +240,10 @@ impl LocalReplicas {
     fn entries_of_value(&mut self, prefix: &[u8]) -> Option<Ids> {
         let layout = self.coordinator.partitions.layout();
         let (first, last) = layout.founding_slots(slot_of(prefix));
-        let (mut next, mut all) = (first, Vec::new());
-        while next <= last {
+        let (own_first, own_last) = self.coordinator.slots.bounds();
+        let mut next = first.max(layout.slots_of(layout.partition_of(own_first.number())).0);
+        let mut all = Vec::new();
+        while next <= last.min(own_last.number()) {
             let position = self.position_of(next);
             let (partition, source) = &self.sources[position];
             let own_slots = layout.slots_of(*partition);

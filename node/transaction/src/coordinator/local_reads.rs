@@ -15,7 +15,6 @@ use kotoba_state::ids::{PartitionId, Timestamp};
 use tokio::time::Instant;
 
 use super::copies::{Damaged, note_damaged};
-use super::database::route_tombstone;
 use super::local_views::{COOLDOWN, LocalViews};
 use super::read::{ReadFrom, Routed, merge, route};
 use super::{Coordinator, ReadError};
@@ -82,9 +81,9 @@ impl Coordinator {
             let (layout, mut left) = (self.partitions.layout(), Routed::new());
             let numbered = reads.into_iter().enumerate();
             let mut answers =
-                Vec::from_iter(numbered.map(|(position, read)| route(&layout, read, position, &mut left)));
+                Vec::from_iter(numbered.map(|(position, read)| route(&layout, self.slots, read, position, &mut left)));
             if reads_tombstone {
-                route_tombstone(&layout, self.database, answers.len(), &mut left);
+                self.route_tombstone(&layout, answers.len(), &mut left);
                 answers.push(Answer::Value(None));
             }
             self.open_views(views, &left).await;

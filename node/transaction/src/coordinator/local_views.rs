@@ -109,7 +109,8 @@ impl Coordinator {
     /// A statement can then read them through the node caches from its first step, which is much faster than an ordinary read.
     pub async fn prepare_caches(&self, views: &mut LocalViews) {
         if let Some(replicas) = self.all_local_replicas().filter(|_| self.may_ask_leaders(views)) {
-            let caches = self.remote_caches.unconfirmed(views.horizon);
+            let mut caches = self.remote_caches.unconfirmed(views.horizon);
+            caches.retain(|partition| self.slots.overlaps(self.partitions.slots_of(*partition)));
             for request in self.ask_for_indexes(views, &replicas, &caches).values() {
                 request.cancelled().await;
             }
@@ -152,9 +153,9 @@ impl Coordinator {
         views.from != ReadFrom::Replicas && self.partitions.format_level() >= LEVEL_OF_LOCAL_READS
     }
 
-    /// Returns none if the cluster has too many partitions to ask about all of them.
+    /// Returns none if the database has too many partitions to ask about all of them.
     fn all_local_replicas(&self) -> Option<Vec<Arc<PartitionLeader>>> {
-        let all = self.partitions.all();
+        let all = self.own_partitions();
         let local = |partition: &PartitionId| self.partitions.local_replica(*partition);
         (all.len() <= FEW_PARTITIONS).then(|| all.iter().filter_map(local).collect())
     }
@@ -163,9 +164,15 @@ impl Coordinator {
         let horizon = views.horizon;
         if closed.iter().any(|replica| replica.needs_read_index(horizon)) {
             // A statement that reads widely has asked all leaders already. In a larger cluster, another one needs few of them.
-            let asks_all = |all: &Vec<_>| views.fetched.is_none() || all.len() == self.partitions.all().len();
-            let all = self.all_local_replicas().filter(asks_all);
-            self.ask_for_indexes(views, all.as_ref().unwrap_or(&closed), &[]);
+            let asks_all = |all: &Vec<_>| views.fetched.is_none() || all.len() == self.own_partitions().len();
+            let mut asked = self.all_local_replicas().filter(asks_all).unwrap_or_default();
+            // A single key can lie outside the partitions of its database.
+            for replica in &closed {
+                if asked.iter().all(|other| other.partition != replica.partition) {
+                    asked.push(replica.clone());
+                }
+            }
+            self.ask_for_indexes(views, &asked, &[]);
         }
         for replica in &closed {
             if let Some(request) = views.requests.get(&replica.partition).cloned() {

@@ -32,6 +32,7 @@ pub use fetched::Fetched;
 use group_commit::GroupCommit;
 use kotoba_cache::NodeCacheBudget;
 use kotoba_graph::key::DatabaseId;
+use kotoba_graph::placement::DatabaseSlots;
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
 use kotoba_state::kv::{Condition, ConditionKind, Key, Op, Resolved, Span, TxnHead, TxnId};
 use kotoba_state::placement::Layout;
@@ -59,6 +60,7 @@ const MAX_RESOLVING: usize = 1_024;
 /// Its callers give and get plain keys, so they cannot name a key of another database. See `database.rs`.
 pub struct Coordinator {
     database: DatabaseId,
+    slots: DatabaseSlots,
     common: Arc<Common>,
 }
 
@@ -207,6 +209,8 @@ pub struct Transaction<'a> {
     holder: Option<LockHolder>,
     /// The number of keys that were read. It is set only if the transaction may commit in pieces.
     read_keys: Option<usize>,
+    /// See [`Transaction::spare_neighbours`].
+    spares_neighbours: bool,
     schema_version: Option<u64>,
     /// One attempt to commit uses one layout throughout.
     layout: Layout,
@@ -246,6 +250,7 @@ impl Coordinator {
         };
         Coordinator {
             database: DatabaseId::DEFAULT,
+            slots: DatabaseSlots::ALL,
             common: Arc::new(common),
         }
     }
@@ -293,6 +298,7 @@ impl Coordinator {
             spans: Vec::new(),
             holder: None,
             read_keys: None,
+            spares_neighbours: false,
             schema_version: None,
             layout: self.partitions.layout(),
         }
@@ -309,7 +315,13 @@ impl Coordinator {
 
     /// Returns a new owner of locks, which releases them early if `terminated` is cancelled. Locks need format level 2.
     pub fn locks(&self, terminated: &CancellationToken) -> Locks {
-        Locks::new(self.next_id(), self.database, self.partitions.clone(), terminated)
+        Locks::new(
+            self.next_id(),
+            self.database,
+            self.slots,
+            self.partitions.clone(),
+            terminated,
+        )
     }
 
     /// A transaction whose caller has done its reads: these spans, from leaders, at a snapshot that was taken for it.
@@ -357,6 +369,13 @@ impl Transaction<'_> {
     /// Lets a transaction that has read so many keys commit in several log entries if it is large. That needs format level 2.
     pub fn allow_pieces(&mut self, read_keys: usize) {
         self.read_keys = Some(read_keys);
+    }
+
+    /// Makes a commit of several megabytes slower, so that other commits never wait behind much of it in a member's log.
+    ///
+    /// This has an effect only if the transaction may commit in pieces.
+    pub fn spare_neighbours(&mut self) {
+        self.spares_neighbours = true;
     }
 
     /// The timestamp that the transaction reads at; taken now if none was yet.

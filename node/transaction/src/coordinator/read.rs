@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use futures::future::{join_all, try_join};
 use kotoba_graph::key::index::follows_its_entity;
+use kotoba_graph::placement::DatabaseSlots;
 use kotoba_graph::read::{Answer, Read};
 use kotoba_graph::sound;
 use kotoba_state::ids::{PartitionId, Timestamp};
@@ -188,7 +189,7 @@ impl Coordinator {
             for ((partition, routed), reply) in std::mem::take(&mut left).into_iter().zip(replies) {
                 let Some(reply) = reply else {
                     for (position, read) in routed {
-                        route(&layout, read, position, &mut left);
+                        route(&layout, self.slots, read, position, &mut left);
                     }
                     continue;
                 };
@@ -333,7 +334,7 @@ impl Coordinator {
 }
 
 /// Adds a read to those of the partitions that answer it, and returns an empty answer.
-pub(super) fn route(layout: &Layout, read: Read, position: usize, routed: &mut Routed) -> Answer {
+pub(super) fn route(layout: &Layout, slots: DatabaseSlots, read: Read, position: usize, routed: &mut Routed) -> Answer {
     let empty = match read {
         Read::Get { .. } => Answer::Value(None),
         _ => Answer::Pairs {
@@ -341,8 +342,16 @@ pub(super) fn route(layout: &Layout, read: Read, position: usize, routed: &mut R
             more: Vec::new(),
         },
     };
-    let mut put = |partition, read| routed.entry(partition).or_default().push((position, read));
-    spread_read(layout, read, &mut put);
+    // Single keys, such as markers and positions, may lie outside the slots of their database.
+    let asks_any_partition = slots == DatabaseSlots::ALL || read.single_key().is_some();
+    let mut put = |partition, read| {
+        if asks_any_partition || slots.overlaps(layout.slots_of(partition)) {
+            routed.entry(partition).or_default().push((position, read));
+        }
+    };
+    if let Some(read) = slots.narrow(read) {
+        spread_read(layout, read, &mut put);
+    }
     empty
 }
 

@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use kotoba_graph::key::DatabaseId;
+use kotoba_graph::placement::DatabaseSlots;
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::{Key, TxnId};
 use tokio::task::JoinHandle;
@@ -14,7 +15,7 @@ use tokio_util::sync::{CancellationToken, DropGuard};
 use super::{Keeps, LEASE, LockHolder, LockReply, LockRequest, LockSet, RENEW_INTERVAL, Renewal};
 use crate::boundary::{CallError, Partitions};
 use crate::message::{Failure, Reply, Request};
-use crate::routing::{partition_of_key, spread, stored_span, successors};
+use crate::routing::{partition_of_key, spread_within, stored_span, successors};
 
 /// A client that is silent for this long loses the locks that it has not asked for.
 const IDLE_LIMIT: Duration = Duration::from_secs(1);
@@ -25,6 +26,7 @@ const RENEW_WITHIN: Duration = Duration::from_millis(500);
 
 pub struct Locks {
     database: DatabaseId,
+    slots: DatabaseSlots,
     shared: Arc<Shared>,
     renewing: JoinHandle<()>,
     end: DropGuard,
@@ -81,6 +83,7 @@ impl Locks {
     pub(crate) fn new(
         owner: TxnId,
         database: DatabaseId,
+        slots: DatabaseSlots,
         partitions: Arc<dyn Partitions>,
         terminated: &CancellationToken,
     ) -> Self {
@@ -92,6 +95,7 @@ impl Locks {
         let end = terminated.child_token();
         Locks {
             database,
+            slots,
             renewing: tokio::spawn(shared.clone().renew_until(end.clone())),
             shared,
             end: end.drop_guard(),
@@ -164,11 +168,12 @@ impl Locks {
 
     fn split(&self, locks: LockSet) -> BTreeMap<PartitionId, LockSet> {
         let layout = self.shared.partitions.layout();
+        let spread = |span| spread_within(&layout, self.slots, span);
         let mut parts = BTreeMap::<PartitionId, LockSet>::new();
-        for (partition, span) in locks.shared.into_iter().flat_map(|span| spread(&layout, span)) {
+        for (partition, span) in locks.shared.into_iter().flat_map(spread) {
             parts.entry(partition).or_default().shared.push(span);
         }
-        for (partition, span) in locks.exclusive.into_iter().flat_map(|span| spread(&layout, span)) {
+        for (partition, span) in locks.exclusive.into_iter().flat_map(spread) {
             parts.entry(partition).or_default().exclusive.push(span);
         }
         for key in locks.explicit {

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-use kotoba_graph::key::DatabaseId;
+use kotoba_graph::key::{DatabaseId, SlotRange};
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{
     self as state, Answer, Command, Decided, Floors, Purge, Push, Resolved, TxnHead, Unfinished, expired_intents,
@@ -204,18 +204,27 @@ impl GarbageCollector {
     }
 
     async fn purge(&self, database: DatabaseId, floor: Timestamp) -> Result<(), Failure> {
-        let [all_keys, _] = database.all_keys();
+        // Each partition searches all slots, so the entries of plain indexes need no range of their own.
+        let [out_halves, all_keys, _] = database.all_keys();
+        if self.purge_range(out_halves, floor).await? {
+            self.purge_range(all_keys, floor).await?;
+        }
+        Ok(())
+    }
+
+    /// Returns true only if it has found nothing, because a command that has removed nothing may also have been refused.
+    async fn purge_range(&self, range: SlotRange, floor: Timestamp) -> Result<bool, Failure> {
         let mut purge = Purge {
             first_slot: 0,
-            suffix_from: all_keys.suffix_from,
-            suffix_to: all_keys.suffix_to,
+            suffix_from: range.suffix_from,
+            suffix_to: range.suffix_to,
             floor,
             max_versions: MAX_DROPPED,
         };
         let view = self.leader.group.view().map_err(failure)?;
         let sought = purge.clone();
         let Some(first_slot) = blocking(move || state::first_slot_to_purge(view.as_ref(), &sought)).await? else {
-            return Ok(());
+            return Ok(true);
         };
         purge.first_slot = first_slot;
         self.raise_record_floor(floor).await?;
@@ -230,7 +239,7 @@ impl GarbageCollector {
             purge.first_slot = slot;
             sleep(began.elapsed().min(MAX_PAUSE)).await;
         }
-        Ok(())
+        Ok(false)
     }
 
     async fn raise_record_floor(&self, to: Timestamp) -> Result<(), Failure> {

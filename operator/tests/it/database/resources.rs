@@ -19,7 +19,8 @@ pub struct Resources {
     /// Counts the requests that change something.
     pub changes: u32,
     pub withholds_load: bool,
-    pub copies: Vec<v1::CopyDatabaseRequest>,
+    pub is_being_upgraded: bool,
+    pub copies: Vec<v1::CreateDatabaseWithOptionsRequest>,
 }
 
 impl Process {
@@ -49,6 +50,7 @@ impl ResourceService for Process {
             anonymous: security.policy.anonymous,
             accepts_service_accounts: security.resources.issuers.contains_key(SERVICE_ACCOUNT_ISSUER),
             withholds_load: security.resources.withholds_load,
+            knows_load: !security.resources.is_being_upgraded,
         }))
     }
 
@@ -65,17 +67,22 @@ impl ResourceService for Process {
         })
     }
 
-    async fn copy_database(&self, request: Request<v1::CopyDatabaseRequest>) -> Answer<v1::CreateDatabaseResponse> {
+    async fn create_database_with_options(
+        &self,
+        request: Request<v1::CreateDatabaseWithOptionsRequest>,
+    ) -> Answer<v1::CreateDatabaseResponse> {
         let request = request.into_inner();
         self.change_resources(|resources| {
             resources.databases.push(v1::ListedDatabase {
                 name: request.name.clone(),
                 number: resources.changes,
                 note: request.note.clone(),
-                is_restoring: true,
+                is_restoring: request.source.is_some(),
+                is_online: request.source.is_none(),
+                is_placed_together: request.placement() == "together",
                 ..Default::default()
             });
-            resources.copies.push(request);
+            resources.copies.extend(request.source.is_some().then_some(request));
         })
     }
 

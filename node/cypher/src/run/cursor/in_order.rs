@@ -51,7 +51,9 @@ impl<'a> ScanInOrder<'a> {
         let (added, examined) = lock(&context.changes).added_nodes(label);
         context.work(examined + usize::from(SLOTS)).await;
         let key_of = |node| label.map_or_else(|| key::node(node), |label| key::label(label, node));
-        let unread = short_id::ascending_from(least).map(|nodes| Unread {
+        let slots = context.schema.options.slots;
+        let ranges = short_id::ascending_from(least).filter(|nodes| slots.contains(nodes.start().slot()));
+        let unread = ranges.map(|nodes| Unread {
             slot: nodes.start().slot(),
             least: nodes.start().to_short(),
             scan: Read::Scan {

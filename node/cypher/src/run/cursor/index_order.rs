@@ -44,9 +44,9 @@ pub struct Merge<'a> {
 impl<'a> Merge<'a> {
     pub fn new(context: &'a Context, lookup: &'a Lookup, order: IndexOrder, entries: &schema::Lookup) -> Self {
         let slots: Vec<Slot> = if entries.is_hashed {
-            std::iter::successors(Some(Slot::FIRST), |slot| slot.next()).collect()
+            context.schema.options.slots.iter().collect()
         } else {
-            context.schema.first_slots().collect()
+            context.schema.entry_slots().collect()
         };
         let mut own = Vec::new();
         let mut unread = Vec::new();

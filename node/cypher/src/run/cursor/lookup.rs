@@ -95,7 +95,7 @@ pub async fn open_planned<'a>(context: &'a Context, planned: &'a plan::Lookup, m
     let lookup = index.map(|index| context.schema.lookup_in(index, &filters));
     if let Some((order, lookup)) = planned.order.zip(lookup.as_ref())
         && (context.scans_backward || !order.descends)
-        && context.has_key(&lookup.marker).await?
+        && context.is_complete(lookup.index).await?
     {
         return Ok(Box::new(Merge::new(context, planned, order, lookup)));
     }
@@ -170,7 +170,7 @@ impl<'a> Found<'a> {
     async fn open(mut self) -> Result<Opened<'a>> {
         let context = self.context;
         if let Some(lookup) = &mut self.lookup {
-            let markers = lookup.marker_copy.take().into_iter().chain([lookup.marker.clone()]);
+            let markers = lookup.marker.keys();
             self.open_ranges().await;
             for marker in markers {
                 if self.has_marker(marker).await? {

@@ -54,11 +54,12 @@ struct Stretch {
 impl<'a> Scan<'a> {
     pub fn new(context: &'a Context, column: Column, label: Option<&str>, slots: (Slot, Slot)) -> Self {
         let range = label.map_or_else(key::nodes_everywhere, key::label_everywhere);
-        let scan = SlotScan {
-            first: slots.0,
-            last: slots.1,
+        let own_slots = context.schema.options.slots.intersect(slots);
+        let scan = own_slots.map(|(first, last)| SlotScan {
+            first,
+            last,
             ..SlotScan::everywhere(range, FIRST_PAGE, true)
-        };
+        });
         let label = label.map(str::to_owned);
         let may_remember = slots == ALL_SLOTS && !context.reads_input_of_batches();
         let remembered = lock(&context.reads)
@@ -68,7 +69,7 @@ impl<'a> Scan<'a> {
             .cloned();
         let seen = (may_remember && remembered.is_none()).then(Vec::new);
         let whole = Stretch {
-            unread: remembered.is_none().then_some(scan),
+            unread: scan.filter(|_| remembered.is_none()),
             found: remembered.unwrap_or_default().into(),
         };
         Scan {
@@ -79,7 +80,7 @@ impl<'a> Scan<'a> {
             stretches: [whole].into(),
             has_own_nodes: false,
             page_keys: FIRST_PAGE,
-            last_fetch: (slots.0, 0),
+            last_fetch: (own_slots.unwrap_or(slots).0, 0),
         }
     }
 

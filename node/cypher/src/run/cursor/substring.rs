@@ -1,7 +1,6 @@
 //! Finds the candidates for `CONTAINS` and `ENDS WITH` by a text index.
 
-use kotoba_graph::id::Slot;
-use kotoba_graph::key::index::{Prefix, marker};
+use kotoba_graph::key::index::Prefix;
 use kotoba_graph::schema::{Method, Rule};
 use kotoba_search::Ask;
 
@@ -23,7 +22,7 @@ pub async fn open<'a>(
     text: &str,
     at_end: bool,
 ) -> Result<Option<Opened<'a>>> {
-    if !context.has_key(&marker(Slot::FIRST, rule.id)).await? {
+    if !context.is_complete(rule.id).await? {
         return Ok(None);
     }
     let index = Index::of_stored_rows(context, rule, Method::Substrings).await;

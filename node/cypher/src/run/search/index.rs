@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use kotoba_graph::id::{EntityId, Slot};
-use kotoba_graph::key::index::{Prefix, marker};
+use kotoba_graph::key::index::Prefix;
 use kotoba_graph::read::{self, Read, SlotScan};
 use kotoba_graph::record::Locator;
 use kotoba_graph::schema::{Method, Rule};
@@ -54,7 +54,7 @@ impl<'a> Index<'a> {
             return Err(missing());
         }
         let rule = match known {
-            Some(rule) if !rule.definition.kind.has_entries() || is_complete(context, rule).await? => rule,
+            Some(rule) if !rule.definition.kind.has_entries() || context.is_complete(rule.id).await? => rule,
             _ => {
                 context.ask(Request::RefuseSnapshot(name.to_owned())).await;
                 return Err(missing());
@@ -138,11 +138,6 @@ impl<'a> Index<'a> {
         let locator = Locator::decode(&hit.locator).map_err(damaged)?;
         Ok(Entity::Edge(Arc::new(Edge { id: hit.id, locator })))
     }
-}
-
-/// One transaction writes the markers of all partitions.
-async fn is_complete(context: &Context, rule: &Rule) -> Result<bool> {
-    context.has_key(&marker(Slot::FIRST, rule.id)).await
 }
 
 impl<'a> Turn<'a> {

@@ -252,7 +252,7 @@ impl Attempt {
         };
         transaction.commit_under(holder);
         if self.gateway.schemas.level() >= LEVEL_OF_LARGE_TRANSACTIONS {
-            transaction.allow_pieces(self.read_set.key_count());
+            self.gateway.allow_pieces(&mut transaction, self.read_set.key_count());
         }
         if self.opened.elapsed() > RENEW_AFTER {
             transaction.renew(&writes).await?;

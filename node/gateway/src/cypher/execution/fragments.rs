@@ -58,7 +58,7 @@ struct Job {
 impl Gateway {
     pub(in crate::cypher) fn placement(&self) -> Placement {
         let partitions = self.coordinator.partitions();
-        let all = partitions.all();
+        let all = self.coordinator.own_partitions();
         let here = all
             .iter()
             .filter(|own| partitions.local_replica(**own).is_some())
@@ -197,7 +197,7 @@ impl Attempt {
         let results_bytes = gateway.query_limits.memory_bytes / RESULTS_PART;
         let snapshot = self.snapshot().await?;
         let partitions = gateway.coordinator.partitions();
-        let (all, layout) = (partitions.all(), partitions.layout());
+        let (all, layout) = (gateway.coordinator.own_partitions(), partitions.layout());
         let job = Job {
             text: text.clone(),
             digest: fragment.digest,
@@ -209,7 +209,8 @@ impl Attempt {
             transaction_began: self.began,
             max_result_bytes: results_bytes / all.len().max(USUAL_PARTITIONS as usize),
         };
-        let as_slots = |(first, last)| Slot::new(first).zip(Slot::new(last));
+        let own_slots = gateway.coordinator.slots();
+        let as_slots = |(first, last)| own_slots.intersect(Slot::new(first).zip(Slot::new(last))?);
         let may_travel = gateway.knows_vectors() || !job.parameters.values().any(Value::has_vector_or_uuid);
         let (mut here, mut elsewhere) = (Vec::new(), Vec::new());
         for partition in all {

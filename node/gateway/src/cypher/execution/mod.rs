@@ -45,6 +45,7 @@ use super::usage::Usage;
 use super::{Failure, Notification, Options, Rights, code};
 use crate::Gateway;
 use crate::admission::{Client, Grant, UNCOUNTED_BYTES, on_own_thread};
+use crate::cypher::audit::AuditedAction;
 use crate::snapshot::Snapshot;
 
 /// Parameters or changes of more bytes take milliseconds to convert, and are given a thread.
@@ -149,6 +150,8 @@ struct Running {
     is_first_writer: bool,
     /// The statement has ended, and has first given the rows that it had held back.
     done: Option<Progress>,
+    /// The actions of this run that were given to the audit log.
+    audited_actions: Vec<AuditedAction>,
 }
 
 fn now() -> Duration {
@@ -251,6 +254,7 @@ impl Attempt {
             is_discarded: false,
             is_first_writer: self.changes.is_empty(),
             done: None,
+            audited_actions: Vec::new(),
         });
         Ok(())
     }

@@ -27,6 +27,9 @@ use crate::cypher::index_options::configure;
 use crate::cypher::projections::RunningJob;
 use crate::cypher::{Failure, Options, Rights, code};
 
+const MAX_AUDITED_REPETITIONS: usize = 16;
+const MAX_AUDITED_DETAIL_BYTES: usize = 1_024;
+
 impl Attempt {
     pub(super) async fn reply_to(&mut self, request: Request) -> Result<Reply, Failure> {
         let statement = self.running().inputs.statement.clone();
@@ -128,7 +131,16 @@ impl Attempt {
         })
     }
 
-    fn audit(&self, statement: &Prepared, action: AuditedAction, detail: &str) {
+    /// A statement can repeat an action for each of its rows, and chooses the detail, so both are bounded.
+    fn audit(&mut self, statement: &Prepared, action: AuditedAction, detail: &str) {
+        let earlier = &mut self.running().audited_actions;
+        let repetitions = earlier.iter().filter(|other| **other == action).count();
+        let detail = match repetitions {
+            ..MAX_AUDITED_REPETITIONS => &detail[..detail.floor_char_boundary(MAX_AUDITED_DETAIL_BYTES)],
+            MAX_AUDITED_REPETITIONS => "further actions of this kind in this statement are not logged",
+            _ => return,
+        };
+        earlier.push(action);
         if let Some(rights) = &statement.rights {
             self.activity
                 .audit(&**rights, action, &statement.without_literals, detail);

@@ -45,7 +45,7 @@ pub async fn of_label(coordinator: &Coordinator, label: &str) -> Option<Sample> 
 }
 
 async fn first_nodes(coordinator: &Coordinator, label: &str) -> Option<Vec<EntityId>> {
-    let share = SAMPLE_NODES.div_ceil(coordinator.partitions().all().len());
+    let share = SAMPLE_NODES.div_ceil(coordinator.own_partitions().len());
     // Nodes that were created together lie in one partition, which then has to give more than its share.
     let scan = SlotScan::everywhere(key::label_everywhere(label), SAMPLE_NODES.min(8 * share), true);
     let (pairs, _) = read(coordinator, vec![Read::ScanSlots(scan)])

@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use kotoba_cypher::DatabaseCommand;
 use kotoba_gateway::cypher::{Failure, code};
-use kotoba_gateway::{DatabaseCopy, Existing, Gateway};
+use kotoba_gateway::{DatabaseCopy, Existing, Gateway, NewDatabase};
 use kotoba_graph::change::Moment;
 use kotoba_graph::limits::shortened;
+use kotoba_graph::placement::Placement;
 use kotoba_graph::schema::DatabaseOptions;
 use kotoba_graph::value::{Properties, Value};
 use kotoba_state::meta::{Actions, DEFAULT_DATABASE, Database, SYSTEM_DATABASE, StoredSchema};
@@ -45,7 +46,7 @@ pub fn list(caller: &Caller) -> Result<Vec<Vec<Value>>, Failure> {
             status.into(),
             (name == home).into(),
             access.into(),
-            Value::Map(options.limits.to_map()),
+            Value::Map(options.to_map()),
         ]
     };
     Ok(listed.into_iter().map(row).collect())
@@ -69,6 +70,7 @@ pub async fn run(
         } => Some((database_name(source, parameters)?, take_moment(&mut options)?)),
         DatabaseCommand::Create { .. } | DatabaseCommand::Alter { .. } | DatabaseCommand::Drop { .. } => None,
     };
+    let placement = take_placement(&mut options, command)?;
     // This refuses a wrong option before anything is changed.
     let mut initial = DatabaseOptions::default();
     set_limits(&mut initial, &options).map_err(invalid)?;
@@ -95,6 +97,7 @@ pub async fn run(
                         name: name.clone(),
                         source,
                         as_of,
+                        placement,
                         existing,
                         note: String::new(),
                     };
@@ -103,7 +106,12 @@ pub async fn run(
                     awaited_copy = begun.clone().ok().flatten().filter(|_| waits);
                     (begun.map(|number| number.is_some()), what)
                 } else {
-                    (gateway.create_database(&name, existing, initial).await, what)
+                    let new = NewDatabase {
+                        placement,
+                        limits: initial.limits,
+                        note: String::new(),
+                    };
+                    (gateway.create_database(&name, existing, new).await, what)
                 }
             }
             DatabaseCommand::Alter {
@@ -125,6 +133,7 @@ pub async fn run(
             detail += &format!(" as a copy of {}", shortened(source));
             detail.extend(as_of.map(|moment| format!(" as of {moment}")));
         }
+        detail.extend(placement.map(|placement| format!(", placement is {placement}")));
         for (option, value) in &options {
             detail += &match value {
                 Value::Integer(number) => format!(", {option} is {number}"),
@@ -148,11 +157,27 @@ pub async fn run(
     Ok(has_changed)
 }
 
+fn take_option(options: &mut Properties, wanted: &str) -> Option<Value> {
+    let name = options.keys().find(|name| name.eq_ignore_ascii_case(wanted))?.clone();
+    options.remove(&name)
+}
+
+/// Removes the option `placement`, which only a creation has.
+fn take_placement(options: &mut Properties, command: &DatabaseCommand) -> Result<Option<Placement>, Failure> {
+    let refused = |rule: &str| invalid(format!("the option placement {rule}"));
+    match take_option(options, "placement") {
+        Some(_) if !matches!(command, DatabaseCommand::Create { .. }) => Err(refused(
+            "cannot be changed: make a copy with CREATE DATABASE … AS COPY OF … OPTIONS {placement: …}",
+        )),
+        None | Some(Value::Null) => Ok(None),
+        Some(Value::String(text)) => text.parse().map(Some).map_err(refused),
+        Some(_) => Err(refused("must be a string")),
+    }
+}
+
 /// Removes the option `asOf`, which only a copy has.
 fn take_moment(options: &mut Properties) -> Result<Option<Moment>, Failure> {
-    let name = options.keys().find(|name| name.eq_ignore_ascii_case("asOf")).cloned();
-    let value = name.and_then(|name| options.remove(&name));
-    let moment = value
+    let moment = take_option(options, "asOf")
         .filter(|value| *value != Value::Null)
         .map(|value| Moment::of_value(&value));
     moment

@@ -8,7 +8,7 @@ use kotoba_graph::limits::shortened;
 use kotoba_graph::value::{Properties, Value};
 use kotoba_state::meta::{
     ALL_DATABASES, AccessChange, Actions, BUILT_IN_ROLES, Catalogue, DEFAULT_DATABASE, Privileges, Role, RoleChange,
-    check_database_name, is_reserved_role,
+    SYSTEM_DATABASE, check_database_name, is_reserved_role,
 };
 
 use super::{database_name, endpoint_of, failure, forbidden, gateway_of, invalid, newest_catalogue, unless};
@@ -123,9 +123,13 @@ pub async fn run(caller: &Caller, command: &RoleCommand, parameters: &Properties
         }
     };
     let detail = describe(&change);
-    let endpoint = endpoint_of(caller);
+    let database = match &change {
+        RoleChange::SetPrivileges { databases, .. } if databases.len() == 1 => &databases[0],
+        _ => SYSTEM_DATABASE,
+    };
+    let (endpoint, caller) = (endpoint_of(caller), caller.clone().about(database));
     endpoint
-        .change_as(caller.clone(), ROLE_COMMAND, AccessChange::Role(change), &detail)
+        .change_as(caller, ROLE_COMMAND, AccessChange::Role(change), &detail)
         .await
         .map_err(failure)?;
     Ok(true)

@@ -14,6 +14,7 @@ use std::time::Duration;
 use kotoba_bolt::{Answer, HANDSHAKE_BYTES, MAGIC, Metadata, Packer, Request, Version, footprint, is_commit, is_reset};
 use kotoba_gateway::admission::{Client, Grant, on_own_thread};
 use kotoba_gateway::cypher::{Failure, Options, Session, Statement, code};
+use kotoba_graph::placement::DatabaseSlots;
 use kotoba_graph::value::Value;
 use kotoba_state::meta::{SYSTEM_DATABASE, normal_database_name};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
@@ -550,18 +551,17 @@ impl Peer {
         Ok(())
     }
 
-    /// All databases have the same table.
     async fn routing_table(&mut self, context: &Metadata, database: &str) -> Result<Metadata, Failure> {
         let running = self.process.running();
         let name = normal_database_name(database);
+        let mut slots = DatabaseSlots::ALL;
         if let Some(gateway) = running
             .as_ref()
             .and_then(|running| running.gateway())
             .filter(|_| name != SYSTEM_DATABASE)
         {
-            self.out
-                .keep_alive_during(Box::pin(gateway.open_database(&name)))
-                .await?;
+            let opening = Box::pin(gateway.open_database(&name));
+            slots = self.out.keep_alive_during(opening).await?.slots();
         }
         let tls = self.process.certificates.loaded().filter(|_| self.handle.has_tls());
         let own = route::Own {
@@ -577,6 +577,7 @@ impl Peer {
             dialled: metadata::text(context, "address"),
             region: metadata::text(context, "region"),
             reads_nearby: Choice::of_address(context)?.is_weak(),
+            slots,
         };
         let catalogue = running.map(|running| running.catalogue.get()).unwrap_or_default();
         Ok(route::table(&driver, &own, &catalogue, database))

@@ -5,9 +5,10 @@
 //! balancer or a port-forward, and the driver is told to keep to it.
 
 use kotoba_bolt::Metadata;
+use kotoba_graph::placement::DatabaseSlots;
 use kotoba_graph::value::Value;
-use kotoba_state::ids::MemberId;
-use kotoba_state::meta::{Catalogue, Member};
+use kotoba_state::ids::{GroupId, MemberId};
+use kotoba_state::meta::{Catalogue, Member, ReplicaRole};
 
 use super::metadata;
 use crate::config::Config;
@@ -38,6 +39,8 @@ pub struct Driver<'a> {
     pub region: Option<&'a str>,
     /// Its reads are not Strong.
     pub reads_nearby: bool,
+    /// The slots of the database that it asks for.
+    pub slots: DatabaseSlots,
 }
 
 /// The addresses for each role.
@@ -63,6 +66,7 @@ pub fn table(driver: &Driver, own: &Own, catalogue: &Catalogue, database: &str) 
             .into(),
     );
     let prefers_members = own.steps_aside
+        || driver.slots != DatabaseSlots::ALL
         || catalogue.has_regions()
         || catalogue.read_replicas().next().is_some()
         || catalogue.are_leaders_gathered();
@@ -138,7 +142,11 @@ fn servers(driver: &Driver, own: &Own, catalogue: &Catalogue) -> Servers {
         Some(leader) if !is_idle(leader) => member.id == leader,
         Some(_) | None => catalogue.keeps_one_partition() && !is_idle(member.id) && !member.is_read_replica,
     };
-    let with_all_leaders = list(&|member| catalogue.are_leaders_gathered() && takes_writes(member));
+    let (home_leader, home_voters) = members_of_home(driver.slots, catalogue);
+    let with_all_leaders = list(&|member| catalogue.are_leaders_gathered() && takes_writes(member))
+        .or_else(|| list(&|member| Some(member.id) == home_leader));
+    let is_near_leader = |member: &Member| home.is_none_or(|leader| member.region() == leader.region());
+    let at_home = list(&|member| home_voters.contains(&member.id) && is_near_leader(member)).unwrap_or(at_home);
     // The voting members behind one name are in several regions. Read replicas have a name for each region.
     let first_asked = dialled_member.or(behind_name.filter(|member| member.is_read_replica));
     let region = driver
@@ -160,6 +168,25 @@ fn servers(driver: &Driver, own: &Own, catalogue: &Catalogue) -> Servers {
             .unwrap_or_else(|| at_home.clone()),
         writers: with_all_leaders.unwrap_or(at_home),
     }
+}
+
+/// Returns the leader and the voters of the partition that has the home of a database. Without a home, there are none.
+fn members_of_home(slots: DatabaseSlots, catalogue: &Catalogue) -> (Option<MemberId>, Vec<MemberId>) {
+    if slots == DatabaseSlots::ALL {
+        return (None, Vec::new());
+    }
+    let id = catalogue.layout().partition_of(slots.bounds().0.number());
+    let replicas = catalogue
+        .partitions
+        .get(&id)
+        .into_iter()
+        .flat_map(|row| row.replicas.values());
+    let voters = replicas.filter(|replica| replica.role == ReplicaRole::Voter);
+    let leader = catalogue.leaders.get(&GroupId::Partition(id));
+    (
+        leader.map(|leader| leader.member),
+        voters.map(|replica| replica.member).collect(),
+    )
 }
 
 /// Members that have failed, were removed or have moved count too, because a driver outlives the member that it dialled.
@@ -361,6 +388,7 @@ mod tests {
                 dialled: Some(dialled),
                 region,
                 reads_nearby: true,
+                slots: DatabaseSlots::ALL,
             };
             hosts(&ask(&driver, 7687, catalogue).readers)
         };

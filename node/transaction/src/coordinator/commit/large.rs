@@ -26,6 +26,8 @@ const PIECES_OF_FEW_PARTITIONS: usize = 8;
 const READ_KEYS_OF_ONE_ENTRY: usize = 16_384;
 /// More pieces at once would keep the members' processors from Raft's heartbeats.
 const PIECES_IN_FLIGHT: usize = 4;
+/// All partitions of a member share one log. A transaction that spares its neighbours has one piece of this size in flight.
+const SMALL_PIECE_BYTES: usize = 256 << 10;
 
 impl Transaction<'_> {
     pub(super) fn is_large(&self, parts: &BTreeMap<PartitionId, Part>) -> bool {
@@ -34,8 +36,12 @@ impl Transaction<'_> {
             part.writes.len() + part.conditions.len() > pieces * PIECE_KEYS
                 || part.written_bytes() > PIECES_OF_ONE_ENTRY * PIECE_BYTES
         };
+        let fills_log = || {
+            self.spares_neighbours
+                && parts.values().map(Part::written_bytes).sum::<usize>() > PIECES_OF_ONE_ENTRY * PIECE_BYTES
+        };
         self.read_keys
-            .is_some_and(|keys| keys > READ_KEYS_OF_ONE_ENTRY || parts.values().any(writes_much))
+            .is_some_and(|keys| keys > READ_KEYS_OF_ONE_ENTRY || parts.values().any(writes_much) || fills_log())
     }
 
     /// Returns whether the transaction is large under some layout.
@@ -80,7 +86,7 @@ impl Transaction<'_> {
             .call(primary, announce)
             .await
             .map_err(refused_call)?;
-        let turns = Semaphore::new(PIECES_IN_FLIGHT);
+        let turns = Semaphore::new(if self.spares_neighbours { 1 } else { PIECES_IN_FLIGHT });
         let written = parts.iter_mut().filter(|(_, part)| !part.writes.is_empty());
         let staged = written.map(|(partition, part)| self.stage(*partition, part.take_to_prepare(head), &turns));
         join_all(staged).await.into_iter().collect()
@@ -88,8 +94,13 @@ impl Transaction<'_> {
 
     /// A failure closes `turns`, which stops the other partitions. That failure then fails the whole transaction.
     async fn stage(&self, partition: PartitionId, mut rest: Prepare, turns: &Semaphore) -> Result<(), CommitError> {
+        let max_bytes = if self.spares_neighbours {
+            SMALL_PIECE_BYTES
+        } else {
+            PIECE_BYTES
+        };
         let mut piece = 0;
-        while let Some(prepare) = next_piece(&mut rest)
+        while let Some(prepare) = next_piece(&mut rest, max_bytes)
             && let Ok(_turn) = turns.acquire().await
         {
             let request = Request::Stage {
@@ -112,13 +123,13 @@ impl Transaction<'_> {
 }
 
 /// The conditions come after the last write, because a guarded condition stays true only once its intent is in place.
-fn next_piece(rest: &mut Prepare) -> Option<Prepare> {
+fn next_piece(rest: &mut Prepare, max_bytes: usize) -> Option<Prepare> {
     if rest.writes.is_empty() && rest.conditions.is_empty() {
         return None;
     }
     let (mut writes, mut bytes) = (BTreeMap::new(), 0);
     while writes.len() < PIECE_KEYS
-        && bytes < PIECE_BYTES
+        && bytes < max_bytes
         && let Some((key, op)) = rest.writes.pop_first()
     {
         bytes += key.len() + op.size_bytes();

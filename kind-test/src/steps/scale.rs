@@ -142,7 +142,10 @@ pub async fn in_refused(trial: &mut Trial) -> Result<()> {
         before == everything(trial).await?,
         "the refused scale-in changed pods or members"
     );
-    resource.scale(SCALED as u32).await?;
+    // The later scale-in merges the partitions only if their number is automatic again.
+    resource
+        .edit(&json!({"spec": {"autoScale": null, "replicas": SCALED}}))
+        .await?;
     trial.wait_until_whole(SCALED, REFUSED_LIMIT).await?;
     ensure!(
         before == everything(trial).await?,

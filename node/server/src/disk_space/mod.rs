@@ -42,6 +42,8 @@ const BALLAST: &str = "ballast";
 const WRITTEN_PER_BYTE: u64 = 2;
 /// How long a write that found no space waits before it is made again.
 const WRITE_AGAIN_AFTER: Duration = Duration::from_millis(50);
+/// A look asks the file system and every replica, so it is not repeated more often.
+const MIN_PAUSE_BETWEEN_LOOKS: Duration = Duration::from_millis(20);
 
 /// What is known of the space, as of the last look.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -121,6 +123,16 @@ impl Space {
     /// As of the last look; costs nothing.
     pub fn reading(&self) -> Reading {
         self.state().reading
+    }
+
+    /// Returns the pause before the next look. It is shorter than the usual one if writes could use up the reserve meanwhile.
+    pub fn pause_before_look(&self, usual: Duration) -> Duration {
+        let reading = self.reading();
+        if reading.is_short() {
+            return usual;
+        }
+        let until_short = self.rule.time_until_short(reading.available_bytes);
+        until_short.max(MIN_PAUSE_BETWEEN_LOOKS).min(usual)
     }
 
     /// Looks again; allocates the ballast where it is missing and fits. What is in memory only has its space on the disk kept
@@ -271,8 +283,11 @@ impl DiskSpace for Space {
         if let Some(capacity) = self.ask(&mut state) {
             self.note(&mut state, capacity);
         }
+        let Reading {
+            level, available_bytes, ..
+        } = state.reading;
         self.rule
-            .has_to_spare(state.reading.level, state.reading.available_bytes, bytes)
+            .has_to_spare(level, available_bytes, state.reusable_bytes, bytes)
     }
 }
 

@@ -1,6 +1,10 @@
 //! When a member is short of space: a decision on numbers alone.
 
+use std::time::Duration;
+
 const MIB: u64 = 1 << 20;
+/// A written byte takes space in the log, and up to twice as much in a state file.
+const MAX_FILLED_BYTES_PER_MS: u64 = MIB;
 /// More is of no use as ballast: what must be written without being asked is small.
 const MAX_BALLAST_BYTES: u64 = 64 * MIB;
 /// What is written between two looks at the file system, besides what a writer says.
@@ -64,15 +68,23 @@ impl Rule {
     /// Returns whether a copy of so many bytes may be written. For no bytes, it returns whether the disk has ample room.
     ///
     /// A copy usually leaves twice the reserve, because clients write meanwhile. During a shortage they do not, and only the
-    /// rewrite of a mostly empty file gives space back. A copy may then take half of the reserve.
-    pub fn has_to_spare(self, level: Level, available_bytes: u64, bytes: u64) -> bool {
+    /// rewrite of a mostly empty file gives space back. A copy may then take half of the reserve. A small copy may also do so if
+    /// the files have a whole reserve of reusable space, because that space keeps the copy from causing a shortage.
+    pub fn has_to_spare(self, level: Level, available_bytes: u64, reusable_bytes: u64, bytes: u64) -> bool {
         let is_short = level != Level::Enough || available_bytes < self.reserve_bytes;
-        let left_bytes = if is_short && bytes > 0 {
+        let is_covered = bytes <= self.reserve_bytes / 2 && reusable_bytes >= self.reserve_bytes;
+        let left_bytes = if (is_short || is_covered) && bytes > 0 {
             self.reserve_bytes / 2
         } else {
             2 * self.reserve_bytes
         };
         available_bytes >= bytes.saturating_add(left_bytes)
+    }
+
+    /// Returns the time after which the fastest writers could have used all space beyond the reserve.
+    pub fn time_until_short(self, available_bytes: u64) -> Duration {
+        let spare_bytes = available_bytes.saturating_sub(self.reserve_bytes);
+        Duration::from_millis(spare_bytes / MAX_FILLED_BYTES_PER_MS)
     }
 
     /// The ballast must not be what makes the space short.
@@ -135,10 +147,18 @@ mod tests {
     #[test]
     fn a_copy_may_take_half_of_the_reserve_only_during_a_shortage() {
         let rule = Rule::new(100 * MIB);
-        let fits = |level, available: u64, copy: u64| rule.has_to_spare(level, available * MIB, copy * MIB);
+        let fits = |level, available: u64, copy: u64| rule.has_to_spare(level, available * MIB, 0, copy * MIB);
         assert!(fits(Level::Enough, 210, 10) && !fits(Level::Enough, 209, 10));
         assert!(fits(Level::Low, 90, 40) && !fits(Level::Low, 90, 41));
         assert!(!fits(Level::Low, 90, 0));
+    }
+
+    #[test]
+    fn a_small_copy_is_written_just_above_the_reserve_if_the_files_are_mostly_empty() {
+        let rule = Rule::new(100 * MIB);
+        let fits = |reusable: u64, copy: u64| rule.has_to_spare(Level::Enough, 130 * MIB, reusable * MIB, copy * MIB);
+        assert!(fits(100, 50));
+        assert!(!fits(99, 50) && !fits(100, 51) && !fits(100, 0));
     }
 
     #[test]

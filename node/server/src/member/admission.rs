@@ -169,7 +169,8 @@ fn told(full: &BTreeSet<MemberId>, me: MemberId, mine: Reading) -> String {
 /// Looks at the disk until cancelled; while it is short, hands over what is led here.
 pub async fn watch(running: Arc<MemberRuntime>, space: Arc<Space>, interval: Duration, cancel: CancellationToken) {
     let mut peak_bytes = 0;
-    while cancel.run_until_cancelled(tokio::time::sleep(interval)).await.is_some() {
+    let pause = || tokio::time::sleep(space.pause_before_look(interval));
+    while cancel.run_until_cancelled(pause()).await.is_some() {
         let (looking, groups) = (space.clone(), running.groups.clone());
         let look = move || {
             // Much of the space around the data is fragmented. Only what removed data have left is sure to take new data.

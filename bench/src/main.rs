@@ -1,6 +1,7 @@
 //! Measures KotobaDB and its peers on this machine, one part after the other, and writes down what came out.
 
 mod algorithms;
+mod analytics;
 mod applications;
 mod backups;
 mod bars;

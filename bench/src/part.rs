@@ -6,7 +6,7 @@ use clap::ValueEnum;
 use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
-    algorithms, applications, backups, bulk, changes, creates, failover, idle, neighbours, neo4j, recovery, regions,
+    algorithms, analytics, applications, backups, bulk, changes, creates, failover, idle, neighbours, neo4j, recovery, regions,
     search, splits, stream, workload, writers,
 };
 
@@ -14,6 +14,8 @@ use crate::{
 pub enum Part {
     /// Classes of Cypher statements on a social graph, compared with Neo4j
     Workload,
+    /// Counts and groups over large patterns, compared with the columnar database Ladybug
+    Analytics,
     /// Many clients that write to new clusters of three and five members, compared with a warm Neo4j
     Writes,
     /// Six small applications at two sizes, compared with a warm Neo4j
@@ -64,8 +66,9 @@ pub enum Part {
 
 impl Part {
     /// These parts are measured by default. The page has its sections in this order.
-    pub const DEFAULT: [Part; 22] = [
+    pub const DEFAULT: [Part; 23] = [
         Part::Workload,
+        Part::Analytics,
         Part::Writes,
         Part::Applications,
         Part::Restart,
@@ -104,7 +107,8 @@ impl Part {
             | Part::Search
             | Part::Writers => Some(neo4j::VERSION),
             Part::Algorithms => Some(algorithms::NEO4J_VERSION),
-            Part::Members
+            Part::Analytics
+            | Part::Members
             | Part::Scaling
             | Part::Tenants
             | Part::Copies
@@ -136,6 +140,7 @@ impl Part {
             Part::Backups => backups::measure(settings).await,
             Part::Stream => stream::measure(settings).await,
             Part::Workload => workload::measure(settings).await,
+            Part::Analytics => analytics::measure(settings).await,
             Part::Writes => workload::writes::measure(settings).await,
             Part::Applications => applications::measure(settings).await,
             Part::Restart => workload::restart::measure(settings).await,

@@ -60,6 +60,10 @@ impl Process {
         Ok(())
     }
 
+    pub fn id(&self) -> u32 {
+        self.child.id()
+    }
+
     /// Where all is that is its own.
     pub fn folder(&self) -> &Path {
         &self.folder

@@ -3,7 +3,7 @@
 pub mod beyond_memory;
 pub mod copies;
 pub mod first_load;
-mod loaders;
+pub mod loaders;
 pub mod members;
 mod mix;
 pub mod restart;
@@ -30,7 +30,7 @@ use crate::settings::Settings;
 use crate::table::Table;
 
 const TITLE: &str = "Cypher beside Neo4j";
-const GENERATOR: &str = "bench/workload/generate.py";
+pub const GENERATOR: &str = "bench/workload/generate.py";
 /// So many of the first goals are repeated among the headlines.
 pub const HEADLINE_GOALS: usize = 6;
 const NAMES: [&str; 3] = ["Neo4j", "one member", "three members"];
@@ -237,7 +237,7 @@ fn ldbc_folder() -> String {
     format!("{shared}/ldbc-mini")
 }
 
-async fn python(arguments: &[&str]) -> Result<String> {
+pub async fn python(arguments: &[&str]) -> Result<String> {
     let child = Command::new("python3")
         .arg("-B")
         .args(arguments)

@@ -6,8 +6,8 @@ use clap::ValueEnum;
 use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
-    algorithms, analytics, applications, backups, bulk, changes, creates, failover, idle, neighbours, neo4j, recovery, regions,
-    search, splits, stream, workload, writers,
+    algorithms, analytics, applications, backups, bulk, changes, creates, failover, idle, neighbours, neo4j, recovery,
+    regions, search, splits, stream, workload, writers,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -64,7 +64,8 @@ fn report(scale: f64, lines: &str) -> Result<Report> {
                  They run the statements of `bench/workload/analytics.toml` in turns, after a warm-up, and all answers must be \
                  equal. A time is the processor time of the whole process. Ladybug uses one thread, and the member has its \
                  defaults. A ratio below 1 means that KotobaDB takes less.";
-    let about_writes = "Before each run, both databases update 100 users and 100 stories, and create 100 relationships.";
+    let about_writes =
+        "Before each run, both databases update 100 users and 100 stories, and create 100 relationships.";
     Ok(Report::new(TITLE, about)
         .table(&quiet)
         .heading("Directly after writes", about_writes)

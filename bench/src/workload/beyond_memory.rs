@@ -8,6 +8,7 @@ use tempfile::TempDir;
 use super::loaders::{FIRST, LOAD_COLUMNS, NEO4J, file_options, load_member, load_neo4j};
 use super::timings::{ONE, Timings};
 use super::{GENERATOR, python};
+use crate::goals::Bound::AtMost;
 use crate::memory_limit::MemoryLimit;
 use crate::neo4j::NEO4J_IP;
 use crate::report::Report;
@@ -62,10 +63,21 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         member.processes[0].peak_memory_mib()?,
         neo4j.peak_memory_mib()?
     );
+    let ratio = |(class, _)| timings.mean_time(class, ONE..ONE + 1) / timings.mean_time(class, 0..1);
     Ok(Report::new(TITLE, about)
         .table(&loads)
         .heading("Statements beyond memory", &about_statements)
-        .table(&classes(&timings)))
+        .table(&classes(&timings))
+        .goal(
+            "geometric mean of the statements beyond memory, relative to Neo4j",
+            AtMost(1.0),
+            Some(timings.mean_ratio(ONE)),
+        )
+        .goal(
+            "worst class of statements beyond memory, relative to Neo4j",
+            AtMost(3.0),
+            timings.class_sizes().map(ratio).reduce(f64::max),
+        ))
 }
 
 /// The files stay in the data directory for later runs, because generating them takes a quarter of an hour.

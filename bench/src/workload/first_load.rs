@@ -40,12 +40,12 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     eprintln!("{}", loads.text());
 
     let (neo4j, usual) = (format!("{NEO4J_IP}:7687"), member.bolt_address(0)?);
-    time_reads(&files, &[&neo4j, &usual]).await?;
+    time_reads(&files, "0", &[&neo4j, &usual]).await?;
     let filled_mib = member.metric("kotoba_node_cache_bytes").await? / MIB;
     // The node cache takes three quarters of the setting.
     let setting_mib = (filled_mib / 5.0 / 0.75).ceil();
     let (starved, _) = load_member(settings, vec![format!("--state-cache-mib={setting_mib}")], &initial).await?;
-    let timings = time_reads(&files, &[&neo4j, &usual, &starved.bolt_address(0)?]).await?;
+    let timings = time_reads(&files, "1000", &[&neo4j, &usual, &starved.bolt_address(0)?]).await?;
 
     let about = "Each database loads a graph like that of the section Cypher beside Neo4j from CSV, and then builds its \
                  indexes. Disk space is that of the state files or the store files, without logs, once it no longer changes. A \
@@ -53,7 +53,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     let about_reads = format!(
         "The reads of that section fill {filled_mib:.0} MiB of a member's node cache. Another member has \
          `storage.state_cache_mib = {setting_mib}`, which gives its node cache a fifth of that. Neo4j's page cache holds its \
-         whole store. Each statement repeats its parameters, and the kernel may cache all files."
+         whole store. Each round has other parameters, and the kernel may cache all files."
     );
     let disk = |name| Some(loads.value(name, nodes, DISK)? / loads.value(NEO4J, nodes, DISK)?);
     Ok(Report::new(TITLE, about)
@@ -83,8 +83,16 @@ fn classes(timings: &Timings) -> Table {
     table
 }
 
-async fn time_reads(files: &str, addresses: &[&str]) -> Result<Timings> {
+async fn time_reads(files: &str, first_binding: &str, addresses: &[&str]) -> Result<Timings> {
     let measure = ["bench/src/workload/measure.py", "no LDBC folder", files];
-    let options = ["--only", READS, "--warm-up-ms", "500"];
+    let options = [
+        "--only",
+        READS,
+        "--warm-up-ms",
+        "500",
+        "--new-parameters",
+        "--first-binding",
+        first_binding,
+    ];
     Timings::parse(&python(&[&measure, addresses, &options].concat()).await?)
 }

@@ -36,7 +36,7 @@ pub const HEADLINE_GOALS: usize = 6;
 const NAMES: [&str; 3] = ["Neo4j", "one member", "three members"];
 /// Neo4j reaches its rate only after so many samples.
 const WARM_UP_SAMPLES: u32 = 4;
-const READS: &str = "^(?!write|fresh|large|grid)";
+const READS: &str = "^(?!write|fresh|large|grid|slow)";
 
 pub async fn measure(settings: &Settings) -> Result<Report> {
     let Some(script) = &settings.programs.neo4j else {
@@ -83,7 +83,12 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     };
     eprintln!("  warming up Neo4j");
     run("0", READS, &["--transactions", "--rounds", "1"]).await?;
-    let quiet = run("400", "^(?!large|grid)", &["--transactions", "--warm-up-ms", "500"]).await?;
+    let quiet = run(
+        "400",
+        "^(?!large|grid|slow)",
+        &["--transactions", "--warm-up-ms", "500"],
+    )
+    .await?;
     let alone = run("800", READS, &["--warm-up-ms", "0"]).await?;
     let busy = run(
         "1200",
@@ -91,7 +96,7 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
         &["--transactions", "--warm-up-ms", "0", "--beside-writer"],
     )
     .await?;
-    let hard = run("0", "^(large|grid)", &["--warm-up-ms", "500"]).await?;
+    let hard = run("0", "^(large|grid|slow)", &["--warm-up-ms", "500"]).await?;
     eprintln!("{}", quiet.classes().text());
 
     // The mix comes last, because it changes each graph in another way.
@@ -139,7 +144,8 @@ fn report(scale: f64, [quiet, alone, busy, hard]: [&Timings; 4], rates: &Table) 
     });
     let texts = "`statements.toml` and `shapes.toml` in `bench/workload` have the texts, and `results/workload.json` has the \
                  time of each statement. That file also has the classes `grid` and `large`, whose statements need a good plan or \
-                 much memory. They are not part of the means, and `bench/src/workload/measure.py` has their texts.";
+                 much memory. `bench/src/workload/measure.py` has their texts. Neither they nor the class `slow`, whose \
+                 statements each need a rule of their own, are part of the means.";
     let worst_read = |database| Some(quiet.worst_read(database)?.1);
     Report::new(TITLE, &about)
         .table(&quiet.classes())
@@ -175,7 +181,7 @@ fn report(scale: f64, [quiet, alone, busy, hard]: [&Timings; 4], rates: &Table) 
         )
         .goal(
             "worst read on three members, relative to Neo4j",
-            AtMost(3.0),
+            AtMost(2.0),
             worst_read(THREE),
         )
         .goal(
@@ -212,6 +218,11 @@ fn report(scale: f64, [quiet, alone, busy, hard]: [&Timings; 4], rates: &Table) 
             "slowest path statement on the grid on three members, in ms",
             AtMost(100.0),
             hard.slowest("grid", THREE),
+        )
+        .goal(
+            "worst statement of the class `slow` on one member, relative to Neo4j",
+            AtMost(2.0),
+            hard.worst_ratio_in("slow", ONE),
         )
 }
 

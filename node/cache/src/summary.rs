@@ -10,6 +10,8 @@ use smallvec::SmallVec;
 pub const SLOTS_OF_A_REGION: u16 = 256;
 /// Outside the default database, the subject of a region begins with this byte. No slot does.
 const REGION_MARK: u8 = 0xfe;
+/// This tells the columns of a slot from its counts. No type of an edge is written so.
+const COLUMNS_MARK: u8 = 0xff;
 
 /// A subject in [`Scope::Summary`].
 pub type SummarySubject = SmallVec<[u8; 32]>;
@@ -26,6 +28,13 @@ pub fn counts_of_region(key: &[u8]) -> SummarySubject {
     }
     let mut subject = counts_of_slot(key);
     subject[..SLOT_BYTES].copy_from_slice(&[REGION_MARK, key[0]]);
+    subject
+}
+
+/// Returns the subject of the columns that come from all keys that have the slot, the database and the kind of this one.
+pub fn columns_of_slot(key: &[u8]) -> SummarySubject {
+    let mut subject = counts_of_slot(key);
+    subject.push(COLUMNS_MARK);
     subject
 }
 
@@ -46,6 +55,9 @@ pub(crate) fn for_each_subject(key: &[u8], mut visit: impl FnMut(&[u8])) {
     if matches!(kind_of(key), Some(b'N' | b'L' | b'O')) {
         visit(&counts_of_slot(key));
         visit(&counts_of_region(key));
+    }
+    if matches!(kind_of(key), Some(b'N' | b'O' | b'I')) {
+        visit(&columns_of_slot(key));
     }
     if matches!(kind_of(key), Some(b'O' | b'I'))
         && let Some(list) = Scope::WithoutLastTwoIds

@@ -80,7 +80,8 @@ impl Fragment {
             outputs,
             parameters: whole.parameters.clone(),
             names: Vec::new(),
-            variables: BTreeMap::new(),
+            // The names decide which steps a description has, and the work of those is added up by position.
+            variables: whole.variables.clone(),
             estimates: BTreeMap::new(),
             explained_command: None,
             command: None,
@@ -107,7 +108,12 @@ fn ranges_of(operators: &Vec<Operator>) -> Option<Vec<SlotRange>> {
     let follows_edges = |source: &Source| {
         matches!(
             source,
-            Source::Hop(_) | Source::Degree(_) | Source::DistinctEnds(_) | Source::Paths(_) | Source::Shortest { .. }
+            Source::Hop(_)
+                | Source::Degree(_)
+                | Source::Factor(_)
+                | Source::DistinctEnds(_)
+                | Source::Paths(_)
+                | Source::Shortest { .. }
         )
     };
     let is_covered = |source: &Source| {
@@ -161,7 +167,7 @@ impl PartialResult {
     pub fn add_work(&mut self, result: &Description) {
         for child in &result.children {
             self.add_work(child);
-            self.work.extend(child.work);
+            self.work.extend(child.work.filter(|_| child.is_operator));
         }
     }
 }

@@ -23,6 +23,7 @@ pub mod block;
 pub mod cell;
 pub mod change;
 pub mod cid;
+pub mod columns;
 pub mod count;
 pub mod id;
 pub mod key;

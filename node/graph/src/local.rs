@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::columns::{Column, ColumnName};
 use crate::id::{EntityId, Slot};
 use crate::read::Pair;
 
@@ -54,11 +55,22 @@ pub trait LocalGraph: Send {
     /// Does the same for the halves of these nodes.
     fn prefetch_halves(&mut self, _nodes: &[EntityId], _is_out: bool, _edge_type: &str) {}
 
+    /// Tells that keys with these ascending prefixes will be loaded next, so that the disk can read several of them at a time.
+    fn read_ahead(&mut self, _prefixes: Vec<Vec<u8>>) {}
+
+    /// Returns whether the loads of recent statements have needed the disk.
+    fn waits_for_disk(&self) -> bool {
+        false
+    }
+
     /// Returns at least all types of a node's outgoing or incoming edges, in ascending order.
     fn edge_types(&mut self, node: EntityId, is_out: bool) -> Option<Vec<String>>;
 
     /// Returns the ids of all keys that consist of this prefix and one id.
     fn ids(&mut self, prefix: &[u8]) -> Option<Ids>;
+
+    /// Returns a column of a slot of which this member has a replica. A column is built when it is asked for the second time.
+    fn column(&mut self, slot: Slot, name: ColumnName) -> Option<Column>;
 
     /// Returns true if the key is known to exist.
     fn has_key(&mut self, key: &[u8]) -> bool;
@@ -139,6 +151,7 @@ impl Stretch {
     }
 }
 
+#[inline]
 fn id_at(bytes: &[u8], at: usize) -> EntityId {
     let number = bytes[at..].first_chunk().map(|id| u64::from_be_bytes(*id));
     number
@@ -146,8 +159,20 @@ fn id_at(bytes: &[u8], at: usize) -> EntityId {
         .expect("ids are checked when they are packed")
 }
 
+#[inline]
 fn number_at(bytes: &[u8], at: usize) -> usize {
     u32::from_le_bytes(*bytes[at..].first_chunk().expect("the list was packed here")) as usize
+}
+
+/// Searches ids that are in ascending order. One transaction gives its nodes consecutive ids, so that case is tried first.
+#[inline]
+pub(crate) fn position_among(ids: &[[u8; ID_BYTES]], id: EntityId) -> Option<usize> {
+    let number_of = |own: &[u8; ID_BYTES]| u64::from_be_bytes(*own);
+    let distance = usize::try_from(id.number().checked_sub(number_of(ids.first()?))?).ok()?;
+    if ids.get(distance).map(number_of) == Some(id.number()) {
+        return Some(distance);
+    }
+    ids.binary_search_by_key(&id.number(), number_of).ok()
 }
 
 /// Returns what follows the prefix of a key, if that is exactly so many ids.
@@ -175,6 +200,11 @@ impl Ids {
 
     pub fn iter(&self) -> impl ExactSizeIterator<Item = EntityId> {
         self.0.chunks_exact(ID_BYTES).map(|id| id_at(id, 0))
+    }
+
+    #[inline]
+    pub fn contains(&self, id: EntityId) -> bool {
+        position_among(self.0.as_chunks().0, id).is_some()
     }
 }
 
@@ -235,6 +265,7 @@ impl Halves {
         Halves(bytes.into())
     }
 
+    #[inline]
     pub fn len(&self) -> usize {
         number_at(&self.0, 0)
     }
@@ -248,9 +279,15 @@ impl Halves {
     }
 
     /// Returns the far end and the id of an edge.
+    #[inline]
     pub fn get(&self, position: usize) -> (EntityId, EntityId) {
         let at = HEADER_BYTES + position * HALF_BYTES;
         (id_at(&self.0, at), id_at(&self.0, at + ID_BYTES))
+    }
+
+    #[inline]
+    pub fn far_ends(&self) -> impl Iterator<Item = EntityId> {
+        self.keys().iter().map(|half| id_at(half, 0))
     }
 
     /// Returns the positions of the edges that lead to a node.
@@ -272,6 +309,7 @@ impl Halves {
         Some(&self.0[number_at(&self.0, at)..number_at(&self.0, at + OFFSET_BYTES)])
     }
 
+    #[inline]
     fn keys(&self) -> &[[u8; HALF_BYTES]] {
         &self.0[HEADER_BYTES..].as_chunks().0[..self.len()]
     }

@@ -15,10 +15,48 @@ const STRING: u8 = 4;
 const BYTES: u8 = 5;
 
 /// Fails with [`Error::LargeValue`] if a lean record has only a reference to the value.
+#[inline]
 pub fn node_property<'a>(record: &'a [u8], key: &str) -> Result<Option<ValueRef<'a>>, Error> {
     let mut input = Input::of(record)?;
     input.has_label(None).ok_or_else(malformed)?;
     input.checked_property(key, is_lean(record))
+}
+
+/// Returns the bytes of a node's property, which are empty if the node lacks it. Fails as [`node_property`] does.
+#[inline]
+pub fn encoded_node_property<'a>(record: &'a [u8], key: &str) -> Result<&'a [u8], Error> {
+    let mut input = Input::of(record)?;
+    input.has_label(None).ok_or_else(malformed)?;
+    input.encoded_property(key, is_lean(record))
+}
+
+/// Returns the value of an edge's property if that is an integer. This is faster than [`edge_property`].
+#[inline]
+pub fn integer_of_edge(record: &[u8], key: &str) -> Option<i64> {
+    let mut input = Input::of(record).ok()?;
+    input.find(key)?.then(|| encoded_integer(input.0))?
+}
+
+/// Returns the integer with which these bytes begin, or none if they begin with another value.
+#[inline]
+pub fn encoded_integer(bytes: &[u8]) -> Option<i64> {
+    let zigzag = Input(bytes.strip_prefix(&[INTEGER])?).number()?;
+    Some((zigzag >> 1).cast_signed() ^ -(zigzag & 1).cast_signed())
+}
+
+/// Returns the float with which these bytes begin, or none if they begin with another value.
+#[inline]
+pub fn encoded_float(bytes: &[u8]) -> Option<f64> {
+    Some(f64::from_le_bytes(*bytes.strip_prefix(&[FLOAT])?.first_chunk()?))
+}
+
+/// Decodes what [`encoded_node_property`] has returned.
+#[inline]
+pub fn encoded_value(bytes: &[u8]) -> Result<Option<ValueRef<'_>>, Error> {
+    if bytes.is_empty() {
+        return Ok(None);
+    }
+    Input(bytes).value().map(Some).ok_or_else(malformed)
 }
 
 /// Returns the labels of a node in ascending order.
@@ -28,6 +66,7 @@ pub fn labels(record: &[u8]) -> Result<Vec<&str>, Error> {
 }
 
 /// Fails as [`node_property`] does.
+#[inline]
 pub fn edge_property<'a>(record: &'a [u8], key: &str) -> Result<Option<ValueRef<'a>>, Error> {
     Input::of(record)?.checked_property(key, is_lean(record))
 }
@@ -65,14 +104,23 @@ impl<'a> Input<'a> {
 
     #[inline]
     fn property(&mut self, key: &str) -> Option<Option<ValueRef<'a>>> {
+        match self.find(key)? {
+            true => self.value().map(Some),
+            false => Some(None),
+        }
+    }
+
+    /// Skips to the value of a property. Returns false after the last property if there is no such key.
+    #[inline]
+    fn find(&mut self, key: &str) -> Option<bool> {
         for _ in 0..self.number()? {
             let own = self.text()?;
             if own.first() == key.as_bytes().first() && own == key.as_bytes() {
-                return self.value().map(Some);
+                return Some(true);
             }
             self.skip_value()?;
         }
-        Some(None)
+        Some(false)
     }
 
     #[inline]
@@ -81,6 +129,16 @@ impl<'a> Input<'a> {
             Some(None) if is_lean && self.has_reference(key).ok_or_else(malformed)? => Err(Error::LargeValue),
             found => found.ok_or_else(malformed),
         }
+    }
+
+    fn encoded_property(&mut self, key: &str, is_lean: bool) -> Result<&'a [u8], Error> {
+        if !self.find(key).ok_or_else(malformed)? {
+            let is_large = is_lean && self.has_reference(key).ok_or_else(malformed)?;
+            return if is_large { Err(Error::LargeValue) } else { Ok(&[]) };
+        }
+        let rest = self.0;
+        self.skip_value().ok_or_else(malformed)?;
+        Ok(&rest[..rest.len() - self.0.len()])
     }
 
     fn has_reference(&mut self, key: &str) -> Option<bool> {
@@ -94,14 +152,21 @@ impl<'a> Input<'a> {
         Some(false)
     }
 
+    #[inline]
     fn value(&mut self) -> Option<ValueRef<'a>> {
-        if *self.0.first()? == INTEGER {
-            self.bytes(1)?;
-            let zigzag = self.number()?;
-            return Some(ValueRef::Integer(
-                (zigzag >> 1).cast_signed() ^ -(zigzag & 1).cast_signed(),
-            ));
+        match *self.0.first()? {
+            INTEGER => {
+                self.bytes(1)?;
+                let zigzag = self.number()?;
+                Some(ValueRef::Integer(
+                    (zigzag >> 1).cast_signed() ^ -(zigzag & 1).cast_signed(),
+                ))
+            }
+            _ => self.other_value(),
         }
+    }
+
+    fn other_value(&mut self) -> Option<ValueRef<'a>> {
         let (value, rest) = postcard::take_from_bytes(self.0).ok()?;
         self.0 = rest;
         Some(value)
@@ -191,6 +256,12 @@ mod tests {
             let edge = EdgeRecord::new(id, &locator, properties.clone()).unwrap().encode();
             let expected = properties.get(&name).map(ValueRef::from);
             prop_assert_eq!(&node_property(&node, &name).unwrap(), &expected);
+            prop_assert_eq!(&encoded_value(encoded_node_property(&node, &name).unwrap()).unwrap(), &expected);
+            let encoded = encoded_node_property(&node, &name).unwrap();
+            let number = encoded_integer(encoded).map(ValueRef::Integer).or(encoded_float(encoded).map(ValueRef::Float));
+            let is_number = |value: &ValueRef| matches!(value, ValueRef::Integer(_) | ValueRef::Float(_));
+            prop_assert_eq!(number, expected.clone().filter(is_number));
+            prop_assert_eq!(integer_of_edge(&edge, &name), encoded_integer(encoded));
             prop_assert_eq!(&edge_property(&edge, &name).unwrap(), &expected);
             prop_assert_eq!(has_label(&node, &name).unwrap(), labels.contains(&name));
         }

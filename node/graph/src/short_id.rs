@@ -35,6 +35,7 @@ impl EntityId {
     }
 
     /// The number that [`EntityId::for_virtual`] was given; `None` if the id is not virtual.
+    #[inline]
     pub fn virtual_number(self) -> Option<u64> {
         let number = self.sequence().checked_sub(USABLE_SEQUENCES);
         number.filter(|_| self.slot() == Slot::LAST)

@@ -16,6 +16,7 @@ mod latch;
 pub mod lock;
 pub mod message;
 mod participant;
+mod read_ahead;
 pub mod routing;
 mod view;
 

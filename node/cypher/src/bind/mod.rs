@@ -64,7 +64,7 @@ pub fn bind(
     };
     let mut plan = of_query(query, mode, procedures, max_bytes, nesting)?;
     if mode == Mode::Explain {
-        (plan.writes, plan.has_batches, plan.parameters) = (false, false, Vec::new());
+        (plan.writes, plan.has_batches) = (false, false);
         plan.needs_implicit_transaction = false;
     }
     Ok(plan)
@@ -96,6 +96,8 @@ fn of_command(command: &Command) -> Plan {
         has_limit: false,
         mentions: Vec::new(),
         is_check: false,
+        uses_label_sets: false,
+        uses_columns: false,
         uses_statistics: false,
         placement: None,
         fragment: None,
@@ -189,6 +191,8 @@ fn of_query(
         mentions: binder.mentions,
         is_check: binder.is_check,
         liveness: Liveness::default(),
+        uses_label_sets: false,
+        uses_columns: false,
         uses_statistics: false,
         placement: None,
         fragment: None,

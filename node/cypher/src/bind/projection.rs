@@ -246,6 +246,7 @@ impl<'a> Binder<'a> {
             keys,
             aggregates,
             is_partial: false,
+            weights: Vec::new(),
         }));
 
         operators.extend((!values.is_empty()).then_some(Operator::Project(values)));

@@ -215,6 +215,7 @@ fn into_one_row(column: Column, aggregation: Aggregation, arguments: Vec<Expr>) 
             arguments,
         }],
         is_partial: false,
+        weights: Vec::new(),
     })
 }
 

@@ -253,7 +253,7 @@ fn is_explicit_barrier(operator: &Operator) -> bool {
 
 fn needs_all_rows(operator: &Operator) -> bool {
     match operator {
-        Operator::Aggregate(_) | Operator::Sort { .. } => true,
+        Operator::Aggregate(_) | Operator::Fold(_) | Operator::Sort { .. } => true,
         Operator::Update { update, .. } => matches!(update, Update::Batches(_) | Update::RowByRow(_)),
         Operator::Filter(_)
         | Operator::Project(_)

@@ -262,7 +262,7 @@ impl Changes {
         }
     }
 
-    pub(crate) fn schema(&self) -> &Arc<Schema> {
+    pub fn schema(&self) -> &Arc<Schema> {
         &self.schema
     }
 

@@ -4,7 +4,7 @@ use hashbrown::HashTable;
 use hashbrown::hash_table::Entry;
 
 use crate::datum::{Arithmetic, Datum, Kinds, calculate, hash_of};
-use crate::error::{ErrorKind, Result};
+use crate::error::{Error, ErrorKind, Result};
 
 /// A value in a set, beside its own bytes.
 const DISTINCT_BYTES: usize = 16;
@@ -79,9 +79,25 @@ pub struct Accumulator {
 }
 
 impl Accumulator {
-    /// Counts a row for `count(*)`.
-    pub fn count_row(&mut self) {
-        self.count += 1;
+    /// Counts so many rows for `count(*)`.
+    #[inline]
+    pub fn count_rows(&mut self, rows: i64) -> Result<()> {
+        self.count = self.count.checked_add(rows).ok_or_else(too_many_rows)?;
+        Ok(())
+    }
+
+    /// Takes a value so many more times, after [`Accumulator::add`] has taken it once without DISTINCT.
+    pub fn repeat(&mut self, aggregation: Aggregation, value: &Datum, times: i64) -> Result<()> {
+        if value.is_null() {
+            return Ok(());
+        }
+        if matches!(aggregation, Aggregation::Sum | Aggregation::Average) {
+            let multiple = multiple(value, times)?;
+            if !self.add_number(aggregation, &multiple) {
+                self.value = self.combined(aggregation, &multiple)?;
+            }
+        }
+        self.count_rows(times)
     }
 
     /// Returns an accumulator whose result is known.
@@ -253,6 +269,27 @@ fn add(sum: &Datum, value: &Datum) -> Result<Datum> {
         }
         _ => calculate(Arithmetic::Add, sum, value),
     }
+}
+
+/// Returns the sum of so many copies of a number or a duration. There is at least one.
+fn multiple(value: &Datum, times: i64) -> Result<Datum> {
+    match value {
+        Datum::Integer(integer) => Ok(integer
+            .checked_mul(times)
+            .map_or(Datum::Float(*integer as f64 * times as f64), Datum::Integer)),
+        Datum::Float(float) => Ok(Datum::Float(float * times as f64)),
+        _ if times == 1 => Ok(value.clone()),
+        // A product would turn the fields of a duration into floats.
+        _ => {
+            let half = multiple(value, times / 2)?;
+            let even = add(&half, &half)?;
+            if times % 2 == 0 { Ok(even) } else { add(&even, value) }
+        }
+    }
+}
+
+pub fn too_many_rows() -> Error {
+    ErrorKind::Arithmetic.error("the pattern has more matches than an integer can count")
 }
 
 fn fraction(value: &Datum) -> Result<Datum> {

@@ -19,10 +19,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 pub use self::regex::replace::replace_matches;
 pub use self::regex::{Groups, Regex, Searcher};
-pub use aggregate::{Accumulator, Aggregation};
+pub use aggregate::{Accumulator, Aggregation, NAMED as NAMED_AGGREGATIONS, too_many_rows};
 pub use area::{area_near, area_of_box};
 pub use conversion::AS_INTEGER;
-pub use graph::{ELEMENT_ID_FORMS, HAS_DYNAMIC_LABELS, IS_ACYCLIC, RecordPart, entity_of, numeric_element_id};
+pub use graph::{
+    ELEMENT_ID_FORMS, HAS_DYNAMIC_LABELS, IS_ACYCLIC, RECORD_PARTS, RecordPart, entity_of, numeric_element_id,
+};
 pub use list::Range;
 pub use math::round_half_up;
 pub use normal_form::IS_NORMALIZED;

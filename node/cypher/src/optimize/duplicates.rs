@@ -12,7 +12,7 @@ pub fn input_is_set(operator: &Operator, output_is_set: bool) -> bool {
         Operator::Distinct(_) => true,
         Operator::Aggregate(grouping) => grouping.aggregates.iter().all(ignores_duplicates),
         Operator::Filter(_) | Operator::Project(_) | Operator::Expand(_) | Operator::Sort { .. } => output_is_set,
-        Operator::Skip(_) | Operator::Limit(_) | Operator::Update { .. } => false,
+        Operator::Fold(_) | Operator::Skip(_) | Operator::Limit(_) | Operator::Update { .. } => false,
     };
     is_set && !operator.is_call() && !operator.is_volatile()
 }

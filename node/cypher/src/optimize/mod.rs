@@ -23,7 +23,7 @@ use crate::bind::size::{PlanSize, bytes_of};
 use crate::description::MAX_OPERATORS;
 use crate::error::{Error, Result};
 use crate::fragment::{Fragment, Placement};
-use crate::plan::{Analysis, Column, Columns, Liveness, Operator, Part, PartMut, Plan, QueryGraph, Source};
+use crate::plan::{Analysis, Column, Columns, Effect, Liveness, Operator, Part, PartMut, Plan, QueryGraph, Source};
 use crate::statistics::Statistics;
 use crate::syntax::tree::Mode;
 
@@ -49,6 +49,9 @@ struct Optimizer<'a> {
     /// These columns hold a node, an edge or null.
     entities: Columns,
     cost_model: CostModel<'a>,
+    writes: bool,
+    /// Only an update of the statement can change what it reads. No batch commits, and no procedure writes between two rows.
+    has_stable_graph: bool,
     /// The searches for join orders may try so many more steps.
     effort_left: usize,
     uses_statistics: bool,
@@ -67,12 +70,18 @@ fn asks_all_partitions(operator: &Operator, schema: &Schema) -> bool {
 pub(crate) fn optimize(mut plan: Plan, planning: Planning) -> Result<Plan> {
     if plan.reads {
         let logical_bytes = bytes_of(&plan.operators);
+        let writes = plan.effect != Effect::Reads;
+        let has_batches = plan.has_batches || plan.operators.has_operator(Operator::is_batches);
+        plan.uses_label_sets = !has_batches && planning.rules.has(Rule::LabelSets);
+        plan.uses_columns = !has_batches && planning.rules.has(Rule::CachedColumns);
         let mut optimizer = Optimizer {
             planning,
             columns: plan.columns,
             outputs: &plan.outputs,
             entities: Columns::new(),
-            cost_model: CostModel::new(planning),
+            cost_model: CostModel::new(planning, &plan.operators),
+            writes,
+            has_stable_graph: !(has_batches || writes && plan.operators.has_operator(Operator::is_call)),
             effort_left: MAX_EFFORT,
             uses_statistics: false,
             uses_placement: false,

@@ -1,6 +1,6 @@
 //! Facts about a piece of a plan that follow from its parts.
 
-use super::{Columns, Expr, Link, Operator, Part, QueryGraph, Source};
+use super::{Columns, Expr, Link, Operator, Part, QueryGraph, Source, Update};
 
 pub trait Analysis {
     /// Visits all parts, at any depth.
@@ -54,6 +54,16 @@ pub trait Analysis {
 impl Operator {
     pub fn is_call(&self) -> bool {
         matches!(self, Operator::Expand(Source::Call { .. }))
+    }
+
+    pub fn is_batches(&self) -> bool {
+        matches!(
+            self,
+            Operator::Update {
+                update: Update::Batches(_),
+                ..
+            }
+        )
     }
 
     pub fn reads_widely(&self) -> bool {

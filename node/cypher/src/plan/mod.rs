@@ -8,6 +8,7 @@ mod liveness;
 mod parts;
 mod path_search;
 mod query_graph;
+mod weighted;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -19,6 +20,7 @@ pub use self::liveness::{Live, Liveness, identity};
 pub use self::parts::{Part, PartMut};
 pub use self::path_search::{PathSearch, Segment};
 pub use self::query_graph::{Link, NamedPath, QueryGraph, Repeated, Selection};
+pub use self::weighted::{Factor, Fold};
 use crate::builtin::Builtin;
 use crate::command::Command;
 use crate::datum::Map;
@@ -80,6 +82,10 @@ pub struct Plan {
     pub mentions: Vec<Mention>,
     /// It reads all of the graph on purpose, and may take as long as its snapshot lives.
     pub is_check: bool,
+    /// Whether label tests may use the ids of a label instead of records.
+    pub(crate) uses_label_sets: bool,
+    /// Whether properties may come from cached columns instead of records.
+    pub(crate) uses_columns: bool,
     /// Whether other statistics might give another plan.
     pub uses_statistics: bool,
     /// The placement that it was planned for, if another one might give another plan.
@@ -113,6 +119,7 @@ pub enum Operator {
     /// Any number of rows for each row.
     Expand(Source),
     Aggregate(Grouping),
+    Fold(Box<Fold>),
     Distinct(Vec<Column>),
     Sort {
         /// With whether it descends.
@@ -138,6 +145,8 @@ pub struct Grouping {
     pub aggregates: Vec<Aggregate>,
     /// A later grouping combines the results. An average is therefore left as a sum, and a sum of nothing is null.
     pub is_partial: bool,
+    /// Each row counts as often as the product of these columns says. A null counts as 1.
+    pub weights: Vec<Column>,
 }
 
 #[derive(Clone, Debug)]
@@ -182,6 +191,7 @@ pub enum Source {
     Hop(Hop),
     /// One row whose edge column holds the number of the hop's edges, or no row if there are none.
     Degree(Hop),
+    Factor(Box<Factor>),
     /// Each end of the hop's trails once. The edge column holds the length of the shortest trail, if the least length is at most 1.
     DistinctEnds(Hop),
     Paths(Box<PathSearch>),
@@ -252,11 +262,14 @@ pub struct Lookup {
 }
 
 /// A lookup gives its entities in the order of the last property of its index.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct IndexOrder {
     pub descends: bool,
     /// A row sorts after all rows that have a smaller number in this column. Rows with a null come first, and may sort anywhere.
     pub rank: Column,
+    /// The lookup may leave out up to so many of its first rows. Each of its rows has their number in the column, and the sort
+    /// and the SKIP behind it subtract that.
+    pub skip: Option<Box<(Column, Expr)>>,
 }
 
 #[derive(Clone, Debug)]
@@ -339,6 +352,15 @@ pub struct Hop {
 
     /// The edges that the same MATCH has used already.
     pub unlike: Vec<Column>,
+    pub intersection: Option<Box<Intersection>>,
+}
+
+/// A hop may leave out the far ends to which no such edge leads from a node of the row.
+#[derive(Clone, Debug)]
+pub struct Intersection {
+    pub node: Column,
+    pub direction: Direction,
+    pub types: Vec<String>,
 }
 
 /// A condition on every edge of a trail, and on the node that the edge leads to.
@@ -463,6 +485,8 @@ pub enum Expr {
     Tentative(Box<Expr>),
     /// The original of a [`Expr::Tentative`] condition. It is evaluated only if such a copy has failed.
     Recheck(Box<Expr>),
+    /// An expression that reads no column. It keeps its value until the statement writes.
+    Once(Box<Expr>),
 
     Not(Box<Expr>),
     Negate(Box<Expr>),

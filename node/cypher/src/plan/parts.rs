@@ -3,8 +3,8 @@
 //! A column is reported as filled before any part that reads it. One macro defines the shared and the mutable form.
 
 use super::{
-    Assignment, Change, Column, Creation, End, Expr, Hop, Iteration, Link, Lookup, Operator, PathSearch, QueryGraph,
-    Source, StepFilter, Update,
+    Assignment, Change, Column, Creation, End, Expr, Factor, Fold, Hop, Iteration, Link, Lookup, Operator, PathSearch,
+    QueryGraph, Source, StepFilter, Update,
 };
 use crate::syntax::tree::Subquery;
 
@@ -40,6 +40,7 @@ macro_rules! define_parts {
                     | Expr::IsTyped(operand, _)
                     | Expr::Tentative(operand)
                     | Expr::Recheck(operand)
+                    | Expr::Once(operand)
                     | Expr::Record(_, operand) => visit($Part::Expr(operand)),
                     Expr::Index(operands) | Expr::Test(_, operands) => {
                         operands.$iter().map($Part::Expr).for_each(visit)
@@ -112,11 +113,17 @@ macro_rules! define_parts {
                     Operator::Project(values) => $Part::of_values(values, visit),
                     Operator::Expand(source) => source.$parts(visit),
                     Operator::Aggregate(grouping) => {
+                        grouping.weights.$iter().for_each(|weight| visit($Part::Reads(weight)));
                         $Part::of_values(&$($mut)? grouping.keys, visit);
                         for aggregate in &$($mut)? grouping.aggregates {
                             aggregate.arguments.$iter().for_each(|argument| visit($Part::Expr(argument)));
                             visit($Part::Fills(aggregate.column));
                         }
+                    }
+                    Operator::Fold(fold) => {
+                        let Fold { keys, weights, column } = &$($mut)? **fold;
+                        keys.$iter().chain(weights).for_each(|read| visit($Part::Reads(read)));
+                        visit($Part::Fills(*column));
                     }
                     Operator::Distinct(columns) => columns.$iter().map($Part::Reads).for_each(visit),
                     Operator::Sort { keys, bounds, rank } => {
@@ -159,6 +166,12 @@ macro_rules! define_parts {
                     Source::Hop(hop) | Source::Degree(hop) | Source::DistinctEnds(hop) => {
                         hop.$parts(false, visit)
                     }
+                    Source::Factor(factor) => {
+                        let Factor { operators, degree, unlike, column, .. } = &$($mut)? **factor;
+                        visit($Part::Operators(operators));
+                        degree.$iter().chain(unlike).for_each(|read| visit($Part::Reads(read)));
+                        visit($Part::Fills(*column));
+                    }
                     Source::Paths(search) => search.$parts(visit),
                     Source::Ends { left, pattern } => {
                         left.$parts(visit);
@@ -182,7 +195,10 @@ macro_rules! define_parts {
             fn $parts<'a>(&'a $($mut)? self, visit: &mut dyn FnMut($Part<'a>)) {
                 self.probes.$iter().for_each(|(_, _, operand)| visit($Part::Expr(operand)));
                 visit($Part::Fills(self.column));
-                self.order.iter().for_each(|order| visit($Part::Fills(order.rank)));
+                if let Some(order) = &$($mut)? self.order {
+                    visit($Part::Fills(order.rank));
+                    $Part::of_values(order.skip.$iter().map(|skip| &$($mut)? **skip), visit);
+                }
             }
         }
 
@@ -196,6 +212,7 @@ macro_rules! define_parts {
             fn $parts<'a>(&'a $($mut)? self, has_edge: bool, visit: &mut dyn FnMut($Part<'a>)) {
                 visit($Part::Reads(&$($mut)? self.from));
                 self.unlike.$iter().for_each(|column| visit($Part::Reads(column)));
+                self.intersection.$iter().for_each(|other| visit($Part::Reads(&$($mut)? other.node)));
                 self.to.$parts(visit);
                 visit(if has_edge { $Part::Reads(&$($mut)? self.edge) } else { $Part::Fills(self.edge) });
                 self.each.$iter().for_each(|each| each.$parts(visit));

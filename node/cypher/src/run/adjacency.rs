@@ -348,6 +348,21 @@ impl Adjacency {
         count
     }
 
+    /// Returns the sorted lists if they are all cached. They may include edges that the transaction has deleted.
+    pub fn into_cached_lists(self, context: &Context, section: &mut Section) -> Option<SmallVec<[Halves; 2]>> {
+        let mut lists = SmallVec::new();
+        for mut part in self.parts {
+            let Edges::Cached { halves, rest, .. } = &mut part.edges else {
+                return None;
+            };
+            let keys = rest.len();
+            rest.start = rest.end;
+            lists.push(halves.clone());
+            part.list_read(context, section, self.node, None, keys);
+        }
+        Some(lists)
+    }
+
     /// Takes the lists that were fetched, or reads about so many further edges of each type and direction.
     ///
     /// Returns the number of edges that were read page by page.

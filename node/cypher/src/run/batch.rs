@@ -18,6 +18,8 @@ pub type Position = u32;
 #[derive(Clone)]
 pub enum Vector {
     Data(Vec<Datum>),
+    /// The nodes of a scan or a hop. They are faster to copy than values are.
+    Nodes(Vec<EntityId>),
     /// Most edges of a hop never become values, so they stay packed until an expression needs them.
     Edges(Vec<PackedEdge>, Arc<EdgeTypes>),
 }
@@ -52,6 +54,7 @@ impl Vector {
     pub fn value(&self, position: usize) -> Datum {
         match self {
             Vector::Data(values) => values[position].clone(),
+            Vector::Nodes(nodes) => Datum::Node(nodes[position]),
             Vector::Edges(edges, types) => Datum::Edge(types.unpack(edges[position])),
         }
     }
@@ -60,7 +63,33 @@ impl Vector {
     pub fn node(&self, position: usize) -> Option<EntityId> {
         match self {
             Vector::Data(values) => values[position].as_node(),
+            Vector::Nodes(nodes) => Some(nodes[position]),
             Vector::Edges(..) => None,
+        }
+    }
+
+    /// Returns the id of the node or the edge at a position.
+    #[inline]
+    pub fn entity(&self, position: usize) -> Option<EntityId> {
+        match self {
+            Vector::Data(values) => match &values[position] {
+                Datum::Edge(edge) => Some(edge.id),
+                other => other.as_node(),
+            },
+            Vector::Nodes(nodes) => Some(nodes[position]),
+            Vector::Edges(edges, _) => Some(edges[position].id),
+        }
+    }
+
+    #[inline]
+    pub fn packed_edge(&self, position: usize, types: &EdgeTypes) -> Option<PackedEdge> {
+        match self {
+            Vector::Data(values) => match &values[position] {
+                Datum::Edge(edge) => Some(types.pack(edge.id, &edge.locator)),
+                _ => None,
+            },
+            Vector::Nodes(_) => None,
+            Vector::Edges(edges, _) => Some(edges[position]),
         }
     }
 
@@ -69,13 +98,22 @@ impl Vector {
     pub fn edge_ids(&self, position: usize, ids: &mut Vec<EntityId>) {
         match self {
             Vector::Data(values) => ids.extend(values[position].edge_ids()),
+            Vector::Nodes(_) => {}
             Vector::Edges(edges, _) => ids.push(edges[position].id),
         }
     }
 
     pub fn gather(&self, positions: &[Position]) -> Vector {
         match self {
-            Vector::Data(values) => Vector::Data(pick(values, positions)),
+            Vector::Data(values) => {
+                let copy = |position: &Position| match &values[*position as usize] {
+                    Datum::Integer(integer) => Datum::Integer(*integer),
+                    Datum::Node(node) => Datum::Node(*node),
+                    other => other.clone(),
+                };
+                Vector::Data(positions.iter().map(copy).collect())
+            }
+            Vector::Nodes(nodes) => Vector::Nodes(pick(nodes, positions)),
             Vector::Edges(edges, types) => Vector::Edges(pick(edges, positions), types.clone()),
         }
     }
@@ -83,22 +121,24 @@ impl Vector {
     pub fn into_data(self) -> Vec<Datum> {
         match self {
             Vector::Data(values) => values,
+            Vector::Nodes(nodes) => nodes.into_iter().map(Datum::Node).collect(),
             Vector::Edges(edges, types) => edges.into_iter().map(|edge| Datum::Edge(types.unpack(edge))).collect(),
         }
     }
 
     fn data_mut(&mut self) -> &mut Vec<Datum> {
-        if let Vector::Edges(..) = self {
+        if let Vector::Nodes(_) | Vector::Edges(..) = self {
             *self = Vector::Data(mem::replace(self, Vector::Data(Vec::new())).into_data());
         }
         match self {
             Vector::Data(values) => values,
-            Vector::Edges(..) => unreachable!("the edges were unpacked above"),
+            Vector::Nodes(_) | Vector::Edges(..) => unreachable!("the entities were unpacked above"),
         }
     }
 
     fn append(&mut self, other: Vector) {
         match (self, other) {
+            (Vector::Nodes(nodes), Vector::Nodes(more)) => nodes.extend(more),
             (Vector::Edges(edges, _), Vector::Edges(more, _)) => edges.extend(more),
             (own, other) => own.data_mut().append(&mut other.into_data()),
         }
@@ -107,6 +147,7 @@ impl Vector {
     fn drain(&mut self, range: Range<usize>) -> Vector {
         match self {
             Vector::Data(values) => Vector::Data(values.drain(range).collect()),
+            Vector::Nodes(nodes) => Vector::Nodes(nodes.drain(range).collect()),
             Vector::Edges(edges, types) => Vector::Edges(edges.drain(range).collect(), types.clone()),
         }
     }
@@ -114,7 +155,17 @@ impl Vector {
     fn bytes(&self) -> usize {
         match self {
             Vector::Data(values) => values.iter().map(Datum::uncharged_bytes).sum(),
+            // A later row of another kind can turn the nodes into values.
+            Vector::Nodes(nodes) => nodes.len() * size_of::<Datum>(),
             Vector::Edges(edges, _) => size_of_val(edges.as_slice()),
+        }
+    }
+
+    fn len(&self) -> usize {
+        match self {
+            Vector::Data(values) => values.len(),
+            Vector::Nodes(nodes) => nodes.len(),
+            Vector::Edges(edges, _) => edges.len(),
         }
     }
 }
@@ -132,6 +183,14 @@ impl Batch {
         Batch {
             len: values.len(),
             columns: vec![(column, Vector::Data(values))],
+            origins: Vec::new(),
+        }
+    }
+
+    pub fn of_nodes(column: Column, nodes: Vec<EntityId>) -> Self {
+        Batch {
+            len: nodes.len(),
+            columns: vec![(column, Vector::Nodes(nodes))],
             origins: Vec::new(),
         }
     }
@@ -242,6 +301,7 @@ impl Batch {
         for (_, vector) in &mut self.columns {
             match vector {
                 Vector::Data(values) => retain(values, positions),
+                Vector::Nodes(nodes) => retain(nodes, positions),
                 Vector::Edges(edges, _) => retain(edges, positions),
             }
         }
@@ -285,7 +345,7 @@ impl Batch {
             self.columns[index].1.append(vector);
         }
         for (_, vector) in &mut self.columns {
-            if !matches!(vector, Vector::Edges(edges, _) if edges.len() == len) {
+            if vector.len() != len {
                 vector.data_mut().resize(len, Datum::Null);
             }
         }

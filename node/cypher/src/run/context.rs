@@ -17,7 +17,7 @@ use kotoba_graph::value::{Properties, Value};
 
 use super::batches::Exchange;
 use super::cursor::FragmentExchange;
-use super::evaluate::TestedLists;
+use super::evaluate::{KnownValues, TestedLists};
 use super::fetch::{EdgeRecords, edge_record_alone};
 use super::join::until;
 use super::local::{Local, Section};
@@ -97,10 +97,12 @@ pub struct Context {
     pub deleted_alone: Mutex<Vec<EntityId>>,
     pub regexes: Mutex<BTreeMap<String, Arc<Regex>>>,
     pub tested_lists: Mutex<TestedLists>,
+    pub known_values: Mutex<KnownValues>,
     pub virtual_graph: Mutex<VirtualGraph>,
     /// That are open now.
     pub pipelines: AtomicUsize,
     changes_charge: Mutex<Charge>,
+    writes: AtomicUsize,
     fuel: AtomicIsize,
     largest_record: AtomicUsize,
     max_batch_rows: usize,
@@ -205,9 +207,11 @@ impl Context {
             deleted_alone: Mutex::default(),
             regexes: Mutex::default(),
             tested_lists: Mutex::default(),
+            known_values: Mutex::default(),
             virtual_graph: Mutex::new(VirtualGraph::new(meter.open())),
             pipelines: AtomicUsize::new(0),
             changes_charge: Mutex::new(changes_charge),
+            writes: AtomicUsize::new(0),
             fuel: AtomicIsize::new(FUEL),
             largest_record: AtomicUsize::new(1),
             home,
@@ -266,7 +270,16 @@ impl Context {
     /// How many rows an operator takes side by side: fewer where records are large, or many subqueries do the same.
     pub fn batch_rows(&self) -> usize {
         let by_memory = self.meter.limit() / BATCH_PART / self.largest_record.load(Relaxed);
-        (by_memory.min(self.max_batch_rows) / self.pipelines.load(Relaxed).max(1)).max(2)
+        (by_memory.min(self.max_batch_rows) / self.open_pipelines()).max(2)
+    }
+
+    pub fn open_pipelines(&self) -> usize {
+        self.pipelines.load(Relaxed).max(1)
+    }
+
+    /// Returns the number of the statement's writes so far.
+    pub fn writes(&self) -> usize {
+        self.writes.load(Relaxed)
     }
 
     pub fn largest_record(&self) -> usize {
@@ -396,6 +409,7 @@ impl Context {
         self.note_record(after.as_ref().map_or(0, Bytes::len));
         let mut changes = lock(&self.changes);
         changes.write(entity, before, after);
+        self.writes.fetch_add(1, Relaxed);
         self.charge_changes(&changes)
     }
 

@@ -1,6 +1,9 @@
 //! Says which edges of a node are wanted, and prepares the caches for reading those of many nodes.
 
+use std::collections::BTreeSet;
+
 use kotoba_graph::id::EntityId;
+use kotoba_graph::key;
 use kotoba_graph::local::{MIN_PREFETCHED_NODES, Wanted};
 use smallvec::SmallVec;
 
@@ -48,10 +51,16 @@ impl<'a> EdgePattern<'a> {
 
     /// Tells that the edges of these nodes will be opened next.
     pub fn prefetch(&self, section: &mut Section, nodes: &[EntityId]) {
+        if section.waits_for_disk() {
+            self.read_ahead(section, nodes);
+        }
         if nodes.len() < MIN_PREFETCHED_NODES || !self.uses_cache {
             return;
         }
         if section.take_loaded_lists() >= MISSES_WORTH_SORTING {
+            if !section.waits_for_disk() {
+                self.read_ahead(section, nodes);
+            }
             return self.load_in_order(section, nodes);
         }
         let Some(graph) = section.graph() else {
@@ -68,6 +77,24 @@ impl<'a> EdgePattern<'a> {
     fn sides(&self) -> impl Iterator<Item = bool> {
         let sides = [(false, Direction::Out), (true, Direction::In)].into_iter();
         sides.filter_map(|(is_out, excluded)| (self.direction != excluded).then_some(is_out))
+    }
+
+    #[cold]
+    fn read_ahead(&self, section: &mut Section, nodes: &[EntityId]) {
+        let names = self.types.iter().map(|(name, _)| Some(*name));
+        let names = names.chain(self.types.is_empty().then_some(None));
+        let mut prefixes = BTreeSet::new();
+        for node in nodes {
+            for (is_out, name) in self
+                .sides()
+                .flat_map(|is_out| names.clone().map(move |name| (is_out, name)))
+            {
+                let mut prefix = Vec::new();
+                key::put_halves_begin(&mut prefix, *node, is_out, name);
+                prefixes.insert(prefix);
+            }
+        }
+        section.read_ahead(prefixes.into_iter());
     }
 
     /// Neighbours in this order share their blocks of the state file.

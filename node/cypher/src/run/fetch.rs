@@ -3,10 +3,12 @@
 //! The nodes that the cache lacks are loaded last, in the order of their keys, so that neighbours share a read of the file.
 //! The caller reads the remaining records in one round.
 
+use std::collections::BTreeSet;
 use std::mem;
 use std::sync::Arc;
 
 use kotoba_graph::id::EntityId;
+use kotoba_graph::key;
 use kotoba_graph::large_values::referenced_bytes;
 use kotoba_graph::local::{Halves, HalvesOf, MIN_PREFETCHED_NODES, PREFETCHED_NODES, Wanted};
 
@@ -43,7 +45,7 @@ pub struct KeptRecords<'a> {
 }
 
 impl Fetched {
-    fn of(count: usize) -> Self {
+    pub fn of(count: usize) -> Self {
         Fetched {
             values: Vec::with_capacity(count),
             ..Fetched::default()
@@ -68,6 +70,8 @@ impl Fetched {
         let mut rest = unloaded.as_slice();
         while !rest.is_empty() {
             let fill = |section: &mut Section| {
+                let nodes = rest.chunk_by(|one, next| one.0 == next.0).map(|same| same[0].0);
+                section.read_ahead(nodes.take(PREFETCHED_NODES).map(key::node));
                 while !section.is_spent()
                     && let Some(&(node, first)) = rest.first()
                 {
@@ -123,6 +127,16 @@ impl Fetched {
 
     #[inline]
     fn push(&mut self, context: &Context, value: Option<Result<Datum>>) -> Result<()> {
+        match value {
+            Some(Ok(Datum::Integer(integer))) => {
+                self.values.push(Datum::Integer(integer));
+                Ok(())
+            }
+            other => self.push_any(context, other),
+        }
+    }
+
+    fn push_any(&mut self, context: &Context, value: Option<Result<Datum>>) -> Result<()> {
         if value.is_none() {
             self.missed.push(self.values.len());
         }
@@ -255,6 +269,9 @@ pub async fn of_edges(
     };
     while found.values.len() < edges.len() {
         let fill = |section: &mut Section| {
+            if section.waits_for_disk() {
+                read_lists_ahead(context, section, &edges[found.values.len()..]);
+            }
             while found.values.len() < edges.len() && !section.is_spent() {
                 found.push(context, value_at(section, found.values.len()))?;
             }
@@ -267,6 +284,18 @@ pub async fn of_edges(
         Box::pin(found.retry_missed(context, value_at)).await?;
     }
     Ok(found)
+}
+
+#[cold]
+fn read_lists_ahead(context: &Context, section: &mut Section, edges: &[PackedEdge]) {
+    let lists = BTreeSet::from_iter(
+        edges
+            .iter()
+            .take(PREFETCHED_NODES)
+            .map(|edge| (edge.source, edge.edge_type)),
+    );
+    let begin = |(source, edge_type)| key::out_halves_begin(source, Some(&context.edge_types.name(edge_type)));
+    section.read_ahead(lists.into_iter().map(begin));
 }
 
 /// Finds the records of edges, which are cached with the other out halves of their source. It remembers the last such list.

@@ -9,6 +9,7 @@ use hashbrown::HashTable;
 use super::batch::{Batch, Position, Vector};
 use super::context::{Context, MAX_BATCH_ROWS};
 use super::evaluate::{Evaluator, Values};
+use super::fold::weights_of;
 use super::gds::Projector;
 use crate::datum::{Datum, hash_of};
 use crate::error::{ErrorKind, Result};
@@ -162,10 +163,13 @@ impl<'a> Groups<'a> {
             self.keys.number(context, batch, &keys).await?
         };
         self.add_accumulators()?;
+        let weights = weights_of(batch, &grouping.weights)?;
         for (position, (aggregate, accumulators)) in grouping.aggregates.iter().zip(&mut self.accumulators).enumerate()
         {
             if counts_rows(aggregate, batch) {
-                groups.iter().for_each(|group| accumulators[*group].count_row());
+                for (group, weight) in groups.iter().zip(&weights) {
+                    accumulators[*group].count_rows(*weight)?;
+                }
                 context.work(1 + groups.len() / 32).await;
                 continue;
             }
@@ -183,6 +187,9 @@ impl<'a> Groups<'a> {
                 }
                 let fraction = arguments.get(1).map(|fractions| fractions.get(row));
                 bytes += accumulators[*group].add(aggregate.aggregation, aggregate.is_distinct, value, fraction)?;
+                if weights[row] > 1 && !aggregate.is_distinct {
+                    accumulators[*group].repeat(aggregate.aggregation, value, weights[row] - 1)?;
+                }
             }
             work.pay().await;
             self.charge.add(bytes)?;
@@ -273,12 +280,12 @@ async fn project<'a>(
     Ok(())
 }
 
-/// Returns whether an aggregate counts every row of a batch. Packed edges are never null.
+/// Returns whether an aggregate counts every row of a batch. Packed nodes and edges are never null.
 fn counts_rows(aggregate: &Aggregate, batch: &Batch) -> bool {
     match aggregate.arguments.as_slice() {
         [] => true,
         [Expr::Column(column)] if aggregate.aggregation == Aggregation::Count && !aggregate.is_distinct => {
-            matches!(batch.get(*column), Some(Vector::Edges(..)))
+            matches!(batch.get(*column), Some(Vector::Nodes(_) | Vector::Edges(..)))
         }
         _ => false,
     }

@@ -7,6 +7,7 @@
 use std::mem;
 use std::sync::{Arc, MutexGuard};
 
+use kotoba_graph::columns::{Column, ColumnName};
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key;
 use kotoba_graph::large_values::referenced_bytes;
@@ -171,6 +172,17 @@ impl Section<'_> {
         self.local.graph.as_ref().is_some_and(|graph| graph.is_fetching())
     }
 
+    pub fn waits_for_disk(&self) -> bool {
+        self.local.graph.as_ref().is_some_and(|graph| graph.waits_for_disk())
+    }
+
+    /// See [`LocalGraph::read_ahead`].
+    pub fn read_ahead(&mut self, prefixes: impl Iterator<Item = Vec<u8>>) {
+        if let Some(graph) = self.graph() {
+            graph.read_ahead(prefixes.collect());
+        }
+    }
+
     pub fn lists_reads(&self) -> bool {
         self.local.lists_reads
     }
@@ -221,10 +233,21 @@ impl Section<'_> {
         let record = self.read(id.slot(), read)?;
         // A later operator may need the whole record.
         self.context.note_record(record.len() + referenced_bytes(&record));
+        self.list_node(id);
+        Some(record)
+    }
+
+    /// Lists a read of a node's record.
+    #[inline]
+    pub fn list_node(&mut self, id: EntityId) {
         if self.local.lists_reads {
             self.local.plain_reads.nodes.push(id);
         }
-        Some(record)
+    }
+
+    /// The caller lists the nodes whose values it uses.
+    pub fn column(&mut self, slot: Slot, name: ColumnName) -> Option<Column> {
+        self.read(slot, |graph| graph.column(slot, name))
     }
 
     /// The read is not listed. A large value needs no entry, because each of its writes also writes its record.
@@ -286,6 +309,13 @@ impl Section<'_> {
     /// The caller lists the part that it uses.
     pub fn ids(&mut self, prefix: &[u8]) -> Option<Ids> {
         self.read(slot_of(prefix), |graph| graph.ids(prefix))
+    }
+
+    /// Does the same for a scan. The empty slots that it passes do not count as reads.
+    pub fn scanned_ids(&mut self, prefix: &[u8]) -> Option<Ids> {
+        let ids = self.ids(prefix)?;
+        self.reads -= usize::from(ids.0.is_empty());
+        Some(ids)
     }
 
     /// The caller lists the keys between the types as read.

@@ -16,6 +16,7 @@ mod edge_pattern;
 mod evaluate;
 mod expand;
 mod fetch;
+mod fold;
 mod gds;
 mod group;
 mod join;
@@ -34,6 +35,7 @@ mod reads;
 mod request;
 mod row_by_row;
 mod search;
+mod slot_tables;
 mod sort;
 mod sweep;
 mod update;
@@ -181,7 +183,7 @@ impl Run {
         // The request has paid for its parameters. Without a charge of their own, they would count for every row that holds them.
         let request = Meter::new(usize::MAX, usize::MAX, None);
         let used = plan
-            .parameters
+            .needed_parameters()
             .iter()
             .map(|name| parameter(name, &parameters[name])?.charged(&request));
         let mut context = Context::new(&plan, used.collect::<Result<_>>()?, changes, environment)?;
@@ -324,9 +326,21 @@ impl Plan {
         }
     }
 
+    /// EXPLAIN only names the parameters.
+    fn needed_parameters(&self) -> &[String] {
+        match self.mode {
+            Mode::Explain => &[],
+            Mode::Run | Mode::Profile => &self.parameters,
+        }
+    }
+
     /// Whether all parameters that it uses are given.
     pub fn check(&self, parameters: &BTreeMap<String, Value>) -> Result<()> {
-        match self.parameters.iter().find(|name| !parameters.contains_key(*name)) {
+        match self
+            .needed_parameters()
+            .iter()
+            .find(|name| !parameters.contains_key(*name))
+        {
             Some(name) => Err(missing_parameter(name)),
             None => Ok(()),
         }

@@ -60,7 +60,8 @@ impl Nested {
         let planning = Planning {
             schema: &context.schema,
             statistics: &Statistics::default(),
-            rules: Rules::default(),
+            // The context remembers values by the addresses of expressions, and this plan ends before the context does.
+            rules: Rules::without("reused_subqueries").expect("there is such a rule"),
             placement: Placement::default(),
             max_bytes: MAX_PLAN_BYTES.min(context.meter.limit()),
         };

@@ -11,8 +11,9 @@ use std::sync::atomic::Ordering::Relaxed;
 use super::batch::{Batch, Position};
 use super::batches::Batcher;
 use super::context::{Context, MAX_BATCH_ROWS};
-use super::evaluate::{filter, project, row_count};
+use super::evaluate::{filter, project, row_count, row_count_for};
 use super::expand::Expander;
+use super::fold::Folder;
 use super::group::{Distinct, Groups};
 use super::join::Boxed;
 use super::profile::attributed;
@@ -62,6 +63,7 @@ enum State<'a> {
     Project(&'a [(Column, Expr)]),
     Expand(Expander<'a>),
     Aggregate(Box<Groups<'a>>),
+    Fold(Box<Folder<'a>>),
     Distinct(Box<Distinct<'a>>),
     Sort(Box<Sorter<'a>>),
     /// With the rows that are left to skip or to give, once that is known.
@@ -239,6 +241,7 @@ impl<'a> State<'a> {
                 let callers = argument.gather(&argument.positions(), |column| live.has(column));
                 State::Aggregate(Box::new(Groups::new(context, grouping, callers)))
             }
+            Operator::Fold(fold) => State::Fold(Box::new(Folder::new(context, fold, live))),
             Operator::Distinct(columns) => State::Distinct(Box::new(Distinct::new(context, columns))),
             Operator::Sort { keys, bounds, rank } => {
                 State::Sort(Box::new(Sorter::new(context, keys, bounds, *rank, live)))
@@ -319,6 +322,13 @@ impl<'a> Stage<'a> {
             },
             State::Expand(expander) => return expander.take(batch),
             State::Aggregate(groups) => return groups.add(&batch).await,
+            State::Fold(folder) => {
+                if folder.add(&batch).await? {
+                    let batches = folder.finish().await;
+                    self.hold(batches)?;
+                }
+                return Ok(());
+            }
             State::Sort(sorter) => {
                 if sorter.add(batch).await? {
                     Box::pin(self.end(context)).await?;
@@ -326,7 +336,12 @@ impl<'a> Stage<'a> {
                 return Ok(());
             }
             State::Distinct(distinct) => distinct.retain_new(&mut batch).await?,
-            State::Skip(count, left) => drop(batch.take_front(counted_off(context, count, left, batch.len()).await?)),
+            State::Skip(count, left) => {
+                if left.is_none() {
+                    *left = Some(row_count_for(context, count, &batch).await?);
+                }
+                drop(batch.take_front(counted_off(context, count, left, batch.len()).await?));
+            }
             // It has taken a batch even for a limit of 0, so all writes before it are done.
             State::Limit(count, left) => {
                 batch = batch.take_front(counted_off(context, count, left, batch.len()).await?);
@@ -349,6 +364,7 @@ impl<'a> Stage<'a> {
         self.has_ended = true;
         let batches = match &mut self.state {
             State::Aggregate(groups) => groups.finish().await?,
+            State::Fold(folder) => folder.finish().await,
             State::Sort(sorter) => sorter.finish().await,
             State::Update(update, prefetch, held) => {
                 let mut rows = update::apply(context, update, prefetch, mem::take(held))
@@ -363,6 +379,11 @@ impl<'a> Stage<'a> {
             State::Skip(count, None) | State::Limit(count, None) => return row_count(context, count).await.map(drop),
             _ => return Ok(()),
         };
+        self.hold(batches)
+    }
+
+    /// Keeps rows until the next operator asks for them.
+    fn hold(&mut self, batches: Vec<Batch>) -> Result<()> {
         self.finished = batches.into();
         for batch in &mut self.finished {
             batch.retain_columns(|column| self.live.has(column));
@@ -374,7 +395,7 @@ impl<'a> Stage<'a> {
 /// Returns how the batches before an operator grow, or none if that depends on the later operators.
 fn growth_before(operator: &Operator) -> Option<usize> {
     match operator {
-        Operator::Aggregate(_) | Operator::Sort { rank: None, .. } | Operator::Update { .. } => {
+        Operator::Aggregate(_) | Operator::Fold(_) | Operator::Sort { rank: None, .. } | Operator::Update { .. } => {
             Some(GROWTH_IF_ALL_ARE_TAKEN)
         }
         Operator::Limit(_) | Operator::Sort { rank: Some(_), .. } => Some(GROWTH),

@@ -80,6 +80,7 @@ fn follow<'a>(context: &'a Context, operators: &'a [Operator], mut batch: Batch)
                     batch = before_update(context, update, prefetch, batch).await?
                 }
                 Operator::Aggregate(_)
+                | Operator::Fold(_)
                 | Operator::Distinct(_)
                 | Operator::Sort { .. }
                 | Operator::Skip(_)

@@ -7,6 +7,7 @@ use std::sync::{Arc, OnceLock};
 use kotoba_graph::id::EntityId;
 use kotoba_graph::read::{self, Answer, Read};
 
+use super::slot_tables::SlotTables;
 use crate::error::Result;
 
 /// Of an answer in the cache, and of each pair in it, beside the keys and values.
@@ -25,6 +26,7 @@ pub struct Reads {
     generation_bytes: usize,
     /// The stored nodes of labels that were scanned to their end and have only a few.
     pub small_labels: BTreeMap<Option<String>, Vec<EntityId>>,
+    pub slot_tables: SlotTables,
     queued: Vec<(Read, Promise)>,
     handed_out: Vec<(Read, Promise)>,
 }
@@ -38,19 +40,21 @@ impl Reads {
             older_bytes: 0,
             generation_bytes: cache_bytes / 2,
             small_labels: BTreeMap::new(),
+            slot_tables: SlotTables::default(),
             queued: Vec::new(),
             handed_out: Vec::new(),
         }
     }
 
     pub fn cached_bytes(&self) -> usize {
-        self.recent_bytes + self.older_bytes
+        self.recent_bytes + self.older_bytes + self.slot_tables.bytes()
     }
 
     pub fn clear_cache(&mut self) {
         self.recent.clear();
         self.older.clear();
         self.small_labels.clear();
+        self.slot_tables = SlotTables::default();
         self.recent_bytes = 0;
         self.older_bytes = 0;
     }

@@ -5,7 +5,7 @@ use std::mem;
 
 use super::batch::{Batch, Position};
 use super::context::{Context, MAX_BATCH_ROWS};
-use super::evaluate::{Evaluator, row_count};
+use super::evaluate::{Evaluator, row_count_for};
 use crate::datum::Datum;
 use crate::error::Result;
 use crate::meter::Charge;
@@ -66,6 +66,11 @@ impl<'a> Sorter<'a> {
             columns.push(evaluator.values(key, &kept).await?);
         }
         drop(evaluator);
+        let mut used = if self.bounds.is_empty() { usize::MAX } else { 0 };
+        for bound in self.bounds {
+            used = used.saturating_add(row_count_for(context, bound, &batch).await?);
+        }
+        self.used = used;
         if let Some(threshold) = self.threshold {
             let mut work = context.tally();
             let size = self.key(threshold).iter().map(Datum::size).sum();
@@ -92,11 +97,6 @@ impl<'a> Sorter<'a> {
             self.rows.append(batch);
         }
 
-        let mut used = if self.bounds.is_empty() { usize::MAX } else { 0 };
-        for bound in self.bounds {
-            used = used.saturating_add(row_count(context, bound).await?);
-        }
-        self.used = used;
         if self.rows.len() / 2 >= used.max(MAX_BATCH_ROWS / 32) {
             self.truncate(used).await?;
         }

@@ -73,6 +73,10 @@ fn a_match_begins_at_its_smallest_label() {
         "MATCH (a:Many)<--(b:Few) RETURN a",
         "MATCH (a:Many {i: 200})<--(b:Few) RETURN a",
     ] {
-        assert_eq!(beginning(&mut memory, text), "NodeByLabelScan :Few", "{text}");
+        let first = beginning(&mut memory, text);
+        assert!(
+            first.starts_with("NodeByLabelScan ") && first.ends_with(":Few"),
+            "{text}: {first}"
+        );
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use kotoba_graph::columns::{Column, ColumnBuilder, ColumnName, Columns, Listed};
 use kotoba_graph::id::{EntityId, Slot};
 use kotoba_graph::key;
 use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Stretch, Wanted, WantedChunk};
@@ -123,6 +124,32 @@ impl LocalGraph for Local {
             return None;
         }
         Ids::pack(prefix, &self.with_prefix(prefix)?)
+    }
+
+    fn column(&mut self, slot: Slot, name: ColumnName) -> Option<Column> {
+        self.fetches.is_fetching = false;
+        self.has_slot(slot).then_some(())?;
+        let mut builder = ColumnBuilder::default();
+        match name {
+            ColumnName::Property { label, property } => {
+                for node in self.ids(&key::label_everywhere(label).in_slot(slot).0)?.iter() {
+                    builder.add(node, &self.pairs[&key::node(node)], property);
+                }
+            }
+            ColumnName::Degree { is_out, counts_loops } => {
+                for node in self.ids(&key::nodes_everywhere().in_slot(slot).0)?.iter() {
+                    let head = begin(node, is_out, None);
+                    let edges = self.pairs.range(head.clone()..key::end_of(&head));
+                    let locators = edges.map(|(key, _)| edge_of_half(key).unwrap().1);
+                    let counted = locators.filter(|edge| counts_loops || edge.source != edge.target);
+                    builder.add_degree(node, counted.count());
+                }
+            }
+        }
+        match Columns::default().with(name, Some(builder)).find(name) {
+            Listed::Built(column) => Some(column),
+            Listed::Absent | Listed::Wanted => unreachable!("the column was just built"),
+        }
     }
 
     fn has_key(&mut self, key: &[u8]) -> bool {

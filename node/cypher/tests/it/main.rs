@@ -2,12 +2,14 @@
 
 #![allow(clippy::unwrap_used, reason = "a test fails where it unwraps")]
 
+mod aggregations;
 mod areas;
 mod conformance;
 mod counts;
 mod derived_reads;
 mod differential;
 mod examples;
+mod index_skips;
 mod indexes;
 mod large_values;
 mod limits;

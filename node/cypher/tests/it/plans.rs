@@ -9,6 +9,7 @@ use std::path::Path;
 use kotoba_cypher::{Placement, Rules};
 
 use crate::examples::rows_text;
+use crate::local::Locality;
 use crate::memory::Memory;
 
 /// A statement that begins with this comment would run too long without the rules.
@@ -45,6 +46,10 @@ fn plans_are_those_of_the_files() {
                 caches_remote: false,
             };
             memory.slots = 4;
+        }
+        // Only cached lists are intersected.
+        if path.ends_with("folds.txt") {
+            memory.locality = Locality::Local;
         }
         let mut cases = Vec::new();
         for case in fs::read_to_string(&path).unwrap().trim_end().split("\n\n") {

@@ -4,6 +4,7 @@ use kotoba_graph::schema::{Schema, State};
 use kotoba_harness::bolt::{Bolt, COMMIT, PULL, RUN, last_word, map};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::wait::{ensure, run, until};
+use kotoba_state::ids::MemberId;
 
 use super::indexes::CHECK;
 
@@ -185,5 +186,23 @@ fn a_constraint_on_a_type_holds_for_old_and_new_values() {
         assert_eq!(bolt.query("CREATE ()-[:R {on: date('2020-01-01')}]->()"), "");
         assert_eq!(bolt.query("DROP CONSTRAINT typed"), "");
         assert_eq!(bolt.query("CREATE (:T {v: 'a'})"), "");
+    });
+}
+
+#[test]
+fn a_member_whose_schema_lags_reports_no_violation_of_a_dropped_constraint() {
+    run(async {
+        let cluster = Cluster::of(3).await;
+        let leader = cluster.meta_leader().await;
+        let lagging = leader % 3 + 1;
+        let bolt = &mut Bolt::connect(cluster.bolt(lagging));
+        assert_eq!(bolt.query(UNIQUE), "");
+        let duplicates = ["CREATE (:U {k: 1}), (:U {k: 1})"];
+        assert_eq!(in_transaction(bolt, &duplicates), Err((0, VIOLATED.to_owned())));
+        cluster.lead_all_from(leader).await;
+        cluster.links.cut(MemberId(leader), MemberId(lagging));
+        assert_eq!(Bolt::connect(cluster.bolt(leader)).query("DROP CONSTRAINT u"), "");
+        let outcome = in_transaction(bolt, &duplicates);
+        assert!(!outcome.is_err_and(|(_, code)| code == VIOLATED));
     });
 }

@@ -3,6 +3,7 @@
 mod access_paths;
 mod batches;
 mod chunks;
+mod columns;
 mod command;
 mod conformance;
 mod constraints;

@@ -7,7 +7,9 @@ use std::mem;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
 
+use kotoba_graph::columns::{Column, ColumnName};
 use kotoba_graph::id::{EntityId, SLOTS, Slot};
 use kotoba_graph::key::{self, DatabaseId};
 use kotoba_graph::local::{CHUNKS, Halves, HalvesOf, Ids, LocalGraph, NeedsLoad, Stretch, Wanted, WantedChunk};
@@ -23,12 +25,15 @@ use super::remote_source::{Outcome, RemoteSource};
 use super::{Coordinator, Fetched, LocalViews, ReadFrom};
 use crate::disk_reads::has_read_disk;
 use crate::participant::Horizon;
+use crate::read_ahead;
 use crate::view::CompleteView;
 use crate::view::cached::CacheReader;
 use crate::view::fetch::Kind;
 
 /// A long statement opens its replicas again after each pause. It may evict cached entries only in its first turns.
 const EVICTING_TURNS: usize = 16;
+/// After a read of the disk, statements look for so long which of their lists are missing before they open them.
+const DISK_READS_REMEMBERED: Duration = Duration::from_secs(10);
 
 struct LocalReplicas {
     coordinator: Arc<Coordinator>,
@@ -39,6 +44,7 @@ struct LocalReplicas {
     from: ReadFrom,
     /// Whether the statement has a thread of its own, on which it may wait for the disk.
     may_block: bool,
+    waits_for_disk: bool,
     /// For each slot, the position of its partition in `sources` plus one. It is zero if the partition has not been tried.
     positions: Vec<u16>,
     sources: Vec<(PartitionId, Source)>,
@@ -76,7 +82,8 @@ impl Coordinator {
         earlier_turns: usize,
     ) -> Box<dyn LocalGraph> {
         let mut reader = CacheReader::new();
-        reader.may_load = may_block || !self.slow_local.at(Instant::now());
+        let now = Instant::now();
+        reader.may_load = may_block || !self.slow_local.at(now);
         if earlier_turns >= EVICTING_TURNS {
             reader.stop_evicting();
         }
@@ -87,6 +94,7 @@ impl Coordinator {
             horizon: views.horizon,
             from: views.from,
             may_block,
+            waits_for_disk: self.reads_disk.at(now),
             positions: vec![0; SLOTS.into()],
             sources: Vec::new(),
             fetched: views.fetched.clone(),
@@ -369,6 +377,39 @@ impl LocalGraph for LocalReplicas {
         });
     }
 
+    fn read_ahead(&mut self, mut prefixes: Vec<Vec<u8>>) {
+        if !self.reader.may_load || prefixes.len() < read_ahead::MIN_KEYS {
+            return;
+        }
+        prefixes
+            .iter_mut()
+            .for_each(|prefix| self.database.insert_prefix(prefix, 0));
+        let positions = Vec::from_iter(prefixes.iter().map(|prefix| self.position_of(slot_of(prefix))));
+        let is_cached = |view: &dyn View, prefix| {
+            [Scope::Key, Scope::WithoutLastTwoIds, Scope::Head]
+                .into_iter()
+                .any(|scope| view.extract(scope, prefix).is_some())
+        };
+        let missing = positions.into_iter().zip(&prefixes).filter_map(|(position, prefix)| {
+            let Source::Replica(view) = &self.sources[position].1 else {
+                return None;
+            };
+            (!is_cached(view.for_prefix(prefix)?, prefix)).then_some((view, prefix.as_slice()))
+        });
+        let began = Instant::now();
+        if read_ahead::read_ahead(&Vec::from_iter(missing)) {
+            self.waits_for_disk = true;
+            self.coordinator.reads_disk.until(began + DISK_READS_REMEMBERED);
+            if !self.may_block && began.elapsed() > SLOW {
+                self.coordinator.slow_local.until(Instant::now() + COOLDOWN);
+            }
+        }
+    }
+
+    fn waits_for_disk(&self) -> bool {
+        self.waits_for_disk
+    }
+
     fn edge_types(&mut self, node: EntityId, is_out: bool) -> Option<Vec<String>> {
         let mut head = Vec::with_capacity(key::HEAD_BYTES);
         self.put_halves_begin(&mut head, node, is_out, None);
@@ -382,6 +423,26 @@ impl LocalGraph for LocalReplicas {
             return self.entries_of_value(prefix);
         }
         self.read(prefix, Kind::Ids, |reader, view| reader.ids(view, prefix))
+    }
+
+    fn column(&mut self, slot: Slot, name: ColumnName) -> Option<Column> {
+        self.is_fetching = false;
+        self.has_slot(slot).then_some(())?;
+        let node = EntityId::for_node_in(slot, 0);
+        let mut source = mem::take(&mut self.prefix);
+        source.clear();
+        match name {
+            ColumnName::Property { .. } => source.extend(key::node_inline(node)),
+            ColumnName::Degree { is_out, .. } => key::put_halves_begin(&mut source, node, is_out, None),
+        }
+        source.truncate(source.len() - size_of::<u64>());
+        self.database.insert_prefix(&mut source, 0);
+        // Only a remote partition looks at the kind.
+        let column = self.read(&source, Kind::Ids, |reader, view| {
+            reader.column(view, slot, &source, name)
+        });
+        self.prefix = source;
+        column
     }
 
     fn has_key(&mut self, key: &[u8]) -> bool {

@@ -21,6 +21,7 @@ use super::{Coordinator, ReadError};
 use crate::boundary::{CallError, Partitions};
 use crate::disk_reads::has_read_disk;
 use crate::participant::{KEYS_OF_A_RANGE, SMALL_KEYS, Size};
+use crate::read_ahead::read_ahead;
 use crate::routing::keep_to_bounds;
 use crate::view::{CompleteView, evaluate};
 
@@ -129,6 +130,7 @@ impl Coordinator {
         may_block: bool,
     ) -> Result<Round, ReadError> {
         if may_block {
+            round.read_ahead();
             round.read_in_place(self.partitions(), max_bytes, usize::MAX);
             return Ok(round);
         }
@@ -142,6 +144,7 @@ impl Coordinator {
         {
             let partitions = self.partitions.clone();
             let read = move || {
+                round.read_ahead();
                 round.read_in_place(partitions.as_ref(), max_bytes, usize::MAX);
                 Ok::<_, ()>(round)
             };
@@ -166,6 +169,22 @@ pub(super) fn can_read_in_place(read: &Read) -> bool {
 }
 
 impl Round {
+    fn read_ahead(&self) {
+        let mut prefixes = Vec::new();
+        for (view, reads) in self
+            .left
+            .iter()
+            .filter_map(|(partition, reads)| Some((self.views.get(partition)?, reads)))
+        {
+            prefixes.extend(reads.iter().filter_map(|(_, read)| match read {
+                Read::Get { key } | Read::Scan { from: key, .. } => Some((view, key.as_slice())),
+                _ => None,
+            }));
+        }
+        prefixes.sort_unstable_by_key(|(_, prefix)| *prefix);
+        read_ahead(&prefixes);
+    }
+
     fn read_in_place(&mut self, partitions: &dyn Partitions, mut bytes_left: usize, max_cold_pages: usize) {
         let at = if self.is_optimistic {
             Timestamp(u64::MAX)

@@ -91,6 +91,8 @@ pub struct Common {
     read_indexes: Arc<read_indexes::ReadIndexes>,
     /// Reads in place, after one had to wait for the disk.
     slow_local: Cooldown,
+    /// Reading ahead has recently needed the disk.
+    reads_disk: Cooldown,
     remote_caches: Arc<RemoteCaches>,
     /// After a fetch has waited too long, reads that any replica may answer do not fetch for a while.
     slow_leaders: Cooldown,
@@ -245,6 +247,7 @@ impl Coordinator {
             changed: Cooldown::default(),
             lagging: LaggingReplicas::default(),
             slow_local: Cooldown::default(),
+            reads_disk: Cooldown::default(),
             remote_caches,
             slow_leaders: Cooldown::default(),
         };

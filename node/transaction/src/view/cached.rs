@@ -414,7 +414,14 @@ impl CacheReader {
         self.may_load.then(|| self.loaded_keys += KEYS_PER_SEEK)
     }
 
-    fn keep(&mut self, view: &dyn View, scope: Scope, subject: &[u8], bytes: Arc<[u8]>, since: Timestamp) -> Extract {
+    pub(super) fn keep(
+        &mut self,
+        view: &dyn View,
+        scope: Scope,
+        subject: &[u8],
+        bytes: Arc<[u8]>,
+        since: Timestamp,
+    ) -> Extract {
         let extract = Extract { bytes, since };
         if !view.keep_extract(scope, subject, extract.clone(), Admit::IfThereIsRoom) {
             self.evictions += 1;

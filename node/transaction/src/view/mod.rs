@@ -1,6 +1,7 @@
 //! Reads from one view of a local replica, for participants and coordinators alike. Nothing here waits or sends.
 
 pub mod cached;
+mod columns;
 pub mod evaluate;
 pub mod fetch;
 mod incidence;

@@ -78,12 +78,17 @@ pub fn mean(statistics: &Statistics, label: Option<&str>, reached_over: Option<E
     }
 }
 
-/// Returns the mean number of these edges at the nodes that have any.
-pub fn mean_of_incident_nodes(statistics: &Statistics, edges: Edges) -> f64 {
+/// Returns the number of the nodes with a label, or of all nodes, that have any of these edges.
+pub fn incident_nodes(statistics: &Statistics, label: Option<&str>, edges: Edges) -> f64 {
     let incident = |(weight, sample): (f64, &Sample)| {
         weight * edges.degrees_in(sample).iter().filter(|degree| **degree > 0.0).count() as f64
     };
-    match samples(statistics, None).map(incident).sum::<f64>() {
+    samples(statistics, label).map(incident).sum()
+}
+
+/// Returns the mean number of these edges at the nodes that have any.
+pub fn mean_of_incident_nodes(statistics: &Statistics, edges: Edges) -> f64 {
+    match incident_nodes(statistics, None, edges) {
         nodes if nodes > 0.0 => total(statistics, None, edges) / nodes,
         _ => mean(statistics, None, None, edges),
     }

@@ -1,4 +1,4 @@
-//! Estimates the rows of each operator of a physical plan, for EXPLAIN and PROFILE.
+//! Estimates the rows of each operator of a physical plan, for EXPLAIN, for PROFILE, and for the rules that rewrite such plans.
 
 use std::collections::BTreeMap;
 
@@ -17,14 +17,29 @@ pub fn estimate_rows(model: &CostModel, operators: &[Operator]) -> BTreeMap<usiz
     walk.rows
 }
 
+impl CostModel<'_> {
+    /// Returns what is known after an operator of a physical plan.
+    pub fn after<'a>(&self, operator: &'a Operator, estimate: Estimate<'a>) -> Estimate<'a> {
+        let mut walk = Walk {
+            model: self,
+            rows: BTreeMap::new(),
+        };
+        let callers = estimate.rows.min(1.0);
+        walk.follow_for(callers, std::slice::from_ref(operator), estimate)
+    }
+}
+
 struct Walk<'m, 'p> {
     model: &'m CostModel<'p>,
     rows: BTreeMap<usize, u64>,
 }
 
 impl Walk<'_, '_> {
-    fn follow<'a>(&mut self, operators: &'a [Operator], mut estimate: Estimate<'a>) -> Estimate<'a> {
-        let callers = estimate.rows;
+    fn follow<'a>(&mut self, operators: &'a [Operator], estimate: Estimate<'a>) -> Estimate<'a> {
+        self.follow_for(estimate.rows, operators, estimate)
+    }
+
+    fn follow_for<'a>(&mut self, callers: f64, operators: &'a [Operator], mut estimate: Estimate<'a>) -> Estimate<'a> {
         for operator in operators {
             let rows = estimate.rows;
             match operator {
@@ -32,6 +47,11 @@ impl Walk<'_, '_> {
                 Operator::Expand(source) => estimate = self.expand(source, estimate),
                 Operator::Aggregate(grouping) if grouping.keys.is_empty() => estimate.rows = callers,
                 Operator::Aggregate(_) => estimate.rows = (rows * callers).sqrt().min(rows),
+                Operator::Fold(fold) => {
+                    let distinct = fold.keys.iter().map(|key| self.model.distinct_nodes(&estimate, *key));
+                    let groups: f64 = distinct.filter(|nodes| nodes.is_finite()).product();
+                    estimate.rows = rows.min(callers * groups);
+                }
                 Operator::Sort { bounds, .. } if !bounds.is_empty() => {
                     estimate.rows = rows.min(callers * bounds.iter().map(count_of).sum::<f64>());
                 }
@@ -68,6 +88,12 @@ impl Walk<'_, '_> {
                 self.model.hop(&mut estimate, shape_of(hop));
                 estimate.rows = estimate.rows.min(most);
             }
+            Source::Factor(factor) => {
+                let counted = self.follow(&factor.operators, estimate.clone()).rows;
+                if !factor.is_optional {
+                    estimate.rows = estimate.rows.min(counted);
+                }
+            }
             Source::Gather(gather) => estimate = self.follow(&gather.operators, estimate),
             // The filter after the join accounts for its keys.
             Source::Join(join) => estimate.rows *= self.follow(&join.build, Estimate::default()).rows,
@@ -94,6 +120,7 @@ fn shape_of(hop: &Hop) -> HopShape<'_> {
     HopShape {
         from: hop.from,
         to: hop.to.column,
+        edge: hop.edge,
         is_into: hop.to.is_bound,
         edges: Edges {
             direction: hop.direction,
@@ -107,6 +134,7 @@ fn shape_of(hop: &Hop) -> HopShape<'_> {
 fn count_of(count: &Expr) -> f64 {
     match count {
         Expr::Constant(Datum::Integer(count)) => *count as f64,
+        Expr::Arithmetic(first, _) => count_of(first),
         _ => 100.0,
     }
 }

@@ -13,7 +13,7 @@ pub use self::explain::estimate_rows;
 use self::selectivity::{Selectivities, length_of};
 use super::Planning;
 use crate::plan::{Analysis, Column, Columns, Expr, Lookup, Operator, Part, Probe, Source};
-use crate::syntax::tree::{Comparison, Labels, Length, Logic, Test};
+use crate::syntax::tree::{Comparison, Direction, Labels, Length, Logic, Test};
 
 /// A scan visits every slot.
 const SCAN: f64 = 2_000.0;
@@ -38,6 +38,8 @@ pub struct CostModel<'a> {
     selectivities: Selectivities<'a>,
     /// The smallest label that the patterns give each node.
     labels: BTreeMap<Column, String>,
+    /// The statement reads properties of these columns.
+    with_properties: Columns,
 }
 
 /// What is known after some steps of a plan.
@@ -59,6 +61,7 @@ pub struct Estimate<'a> {
 pub struct HopShape<'a> {
     pub from: Column,
     pub to: Column,
+    pub edge: Column,
     pub is_into: bool,
     pub edges: Edges<'a>,
     pub length: Option<Length>,
@@ -86,8 +89,15 @@ impl Estimate<'_> {
 }
 
 impl<'p> CostModel<'p> {
-    pub fn new(planning: Planning<'p>) -> Self {
+    pub fn new(planning: Planning<'p>, statement: &Vec<Operator>) -> Self {
+        let mut with_properties = Columns::new();
+        statement.walk(&mut |part| {
+            if let Part::Expr(expr) = part {
+                with_properties.extend(expr.as_property().map(|(column, _)| column));
+            }
+        });
         CostModel {
+            with_properties,
             planning,
             selectivities: Selectivities::new(planning.statistics),
             labels: BTreeMap::new(),
@@ -195,6 +205,16 @@ impl<'p> CostModel<'p> {
         degrees::mean(statistics, label, reached_over, edges)
     }
 
+    /// Returns how many different nodes a column can hold. This is infinite unless a scan or a hop has found them.
+    pub fn distinct_nodes(&self, estimate: &Estimate, node: Column) -> f64 {
+        let label = self.label(node);
+        match estimate.reached_over.get(&node) {
+            Some(edges) => degrees::incident_nodes(self.planning.statistics, label, *edges),
+            None if estimate.scanned.contains(&node) => self.nodes(label),
+            None => f64::INFINITY,
+        }
+    }
+
     pub fn hop<'a>(&self, estimate: &mut Estimate<'a>, hop: HopShape<'a>) {
         let statistics = self.planning.statistics;
         let back = hop.edges.reversed();
@@ -217,6 +237,15 @@ impl<'p> CostModel<'p> {
             let all_edges = degrees::total(statistics, None, back).max(fewer_nodes);
             rows *= (self.degree(estimate, hop.to, back) / all_edges).min(1.0);
         } else {
+            // The record of an edge is cached with its source, so each incoming edge needs the list of another node.
+            if hop.length.is_none() && self.with_properties.contains(&hop.edge) {
+                let incoming = match hop.edges.direction {
+                    Direction::Out => 0.0,
+                    Direction::Both => 0.5,
+                    Direction::In => 1.0,
+                };
+                cost += incoming * rows * EDGE_LIST;
+            }
             estimate.reached_over.insert(hop.to, back);
             // The start now occurs once for each of these edges, so a start without them has no further weight.
             estimate.reached_over.entry(hop.from).or_insert(hop.edges);

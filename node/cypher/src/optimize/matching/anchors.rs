@@ -9,6 +9,7 @@ use super::components::Component;
 use super::join_order::Order;
 use super::{MatchPlanner, Step};
 use crate::optimize::access::{Access, Merit};
+use crate::optimize::rules::intersections;
 use crate::plan::{Alternative, Analysis, Measure, Operator, Source};
 
 const MAX_ALTERNATIVES: usize = 4;
@@ -80,6 +81,9 @@ impl<'a> MatchPlanner<'a, '_> {
             }
             self.add_step(step);
         }
+        // The measured operators have to give all their rows.
+        let measured_operators = measure.map_or(0, |measure| measure.operators);
+        intersections::add(self.optimizer, &mut self.operators[measured_operators..]);
         Alternative {
             operators: mem::take(&mut self.operators),
             cost: order.estimate.cost,

@@ -207,6 +207,7 @@ fn shape_of<'a>(link: &'a Link, is_reversed: bool, progress: &Progress) -> HopSh
     HopShape {
         from,
         to,
+        edge: link.column,
         is_into: progress.bound.contains(&to),
         edges: if is_reversed { edges.reversed() } else { edges },
         length: link.length,

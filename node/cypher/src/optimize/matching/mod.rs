@@ -18,7 +18,7 @@ use self::components::Component;
 use super::access::{Access, Merit, Target};
 use super::conditions::is_copyable;
 use super::predicates::{self, ByEntity};
-use super::rules::{Rule, hash_joins};
+use super::rules::{Rule, hash_joins, intersections, union_seeks};
 use super::{Optimizer, Planning};
 use crate::plan::{Analysis, Column, Columns, End, Expr, Hop, Join, Link, Operator, QueryGraph, Source};
 use crate::syntax::tree::{Labels, PathMode};
@@ -93,6 +93,7 @@ fn plan_components(optimizer: &mut Optimizer, graph: &QueryGraph, input: Input) 
         planner.conditions.is_empty() && planner.is_complete(),
         "a part of the pattern was not planned"
     );
+    intersections::add(planner.optimizer, &mut planner.operators);
     planner.operators
 }
 
@@ -288,6 +289,10 @@ impl<'a, 'p> MatchPlanner<'a, 'p> {
                     self.conditions
                         .retain(|condition| !is_label_test(condition.expr, *column, label));
                 }
+                if let Access::Union(branches) = access {
+                    self.conditions
+                        .retain(|condition| !union_seeks::implies(branches, *column, condition.expr));
+                }
                 self.progress.bound.insert(*column);
                 access.operator(*column, *is_edge)
             }
@@ -360,6 +365,7 @@ impl<'a, 'p> MatchPlanner<'a, 'p> {
             is_reversed,
             each: link.each.clone(),
             unlike,
+            intersection: None,
         }
     }
 

@@ -103,6 +103,7 @@ impl MatchPlanner<'_, '_> {
             is_reversed,
             each: None,
             unlike: Vec::new(),
+            intersection: None,
         })));
         segment
             .body

@@ -86,6 +86,7 @@ fn sum_of_degrees(optimizer: &mut Optimizer, operators: &mut Vec<Operator>) -> O
         keys: Vec::new(),
         aggregates: vec![sum(total, &hop)],
         is_partial: false,
+        weights: Vec::new(),
     };
     operators.splice(
         position..,

@@ -30,6 +30,10 @@ pub(super) fn rewrite(optimizer: &mut Optimizer, statement: &mut Vec<Operator>) 
     if outputs.is_empty() || fragment.is_volatile() || !is_worthwhile(optimizer, label.as_deref()) {
         return;
     }
+    // The threads of one member would each repeat the work that these operators save.
+    if optimizer.planning.placement.elsewhere == 0 && fragment.iter().any(shares_work_between_rows) {
+        return;
+    }
     fragment[0] = Operator::Expand(Source::PartitionScan(column, label));
     let gather = Gather {
         operators: fragment,
@@ -38,6 +42,14 @@ pub(super) fn rewrite(optimizer: &mut Optimizer, statement: &mut Vec<Operator>) 
     };
     *statement = vec![Operator::Expand(Source::Gather(Box::new(gather)))];
     statement.extend(rest);
+}
+
+fn shares_work_between_rows(operator: &Operator) -> bool {
+    match operator {
+        Operator::Fold(_) => true,
+        Operator::Expand(Source::Factor(factor)) => !factor.is_new_node,
+        _ => false,
+    }
 }
 
 fn is_worthwhile(optimizer: &mut Optimizer, label: Option<&str>) -> bool {
@@ -113,7 +125,7 @@ fn cut_after_filters(statement: &[Operator]) -> Option<Cut> {
     (has_filter && !may_end_early).then(|| (fragment.to_vec(), rest.to_vec()))
 }
 
-/// Returns whether the operator's work for one row is of no use for another. Each partition would build its own hash table.
+/// Returns whether the operator can run for each partition. Each partition would build the whole hash table of a join.
 fn treats_rows_alone(operator: &Operator) -> bool {
     let is_join = |operator: &Operator| matches!(operator, Operator::Expand(Source::Join(_)));
     let mut has_join = is_join(operator);
@@ -121,7 +133,7 @@ fn treats_rows_alone(operator: &Operator) -> bool {
     !has_join
         && matches!(
             operator,
-            Operator::Filter(_) | Operator::Project(_) | Operator::Expand(_)
+            Operator::Filter(_) | Operator::Project(_) | Operator::Expand(_) | Operator::Fold(_)
         )
 }
 
@@ -144,6 +156,7 @@ fn split(optimizer: &mut Optimizer, grouping: &Grouping) -> (Grouping, Vec<Opera
         keys: keys.collect(),
         aggregates: Vec::new(),
         is_partial: false,
+        weights: Vec::new(),
     };
     let mut averages = Vec::new();
     for (position, aggregate) in grouping.aggregates.iter().enumerate() {

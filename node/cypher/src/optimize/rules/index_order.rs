@@ -19,6 +19,7 @@ pub(super) fn rewrite(optimizer: &mut Optimizer, statement: &mut Vec<Operator>) 
             lookup.order = Some(IndexOrder {
                 descends: top.descends,
                 rank: *rank.insert(optimizer.column()),
+                skip: None,
             });
         }
     });

@@ -1,19 +1,25 @@
 //! The optimizer's rules. Each has a file with its name, here or in `matching`.
+//!
+//! `label_sets` and `cached_columns` change no operator. They apply while a statement runs, and `run/slot_tables` has both.
 
 mod degree_counts;
 mod distinct_ends;
 mod filter_pushdown;
+mod folded_rows;
 pub mod fragments;
 pub(super) mod hash_joins;
 mod id_order;
 mod index_extremes;
 mod index_order;
 pub mod index_seeks;
+mod index_skips;
+pub mod intersections;
 mod kept_counts;
 pub(super) mod late_projection;
 mod merged_matches;
 mod path_conditions;
 mod rare_types;
+mod reused_subqueries;
 pub mod smallest_index;
 pub mod union_seeks;
 mod unused_optional;
@@ -42,8 +48,14 @@ pub(super) enum Rule {
     DistinctEnds,
     IdOrder,
     IndexOrder,
+    IndexSkips,
     RareTypes,
     LateProjection,
+    Intersections,
+    FoldedRows,
+    ReusedSubqueries,
+    LabelSets,
+    CachedColumns,
     Fragments,
 }
 
@@ -66,8 +78,14 @@ const NAMES: &[(Rule, &str)] = &[
     (Rule::DistinctEnds, "distinct_ends"),
     (Rule::IdOrder, "id_order"),
     (Rule::IndexOrder, "index_order"),
+    (Rule::IndexSkips, "index_skips"),
     (Rule::RareTypes, "rare_types"),
     (Rule::LateProjection, "late_projection"),
+    (Rule::Intersections, "intersections"),
+    (Rule::FoldedRows, "folded_rows"),
+    (Rule::ReusedSubqueries, "reused_subqueries"),
+    (Rule::LabelSets, "label_sets"),
+    (Rule::CachedColumns, "cached_columns"),
     (Rule::Fragments, "fragments"),
 ];
 
@@ -84,7 +102,7 @@ pub(super) const LOGICAL: [(Rule, Rewrite); 6] = [
     (Rule::IndexExtremes, index_extremes::rewrite),
 ];
 
-pub(super) const PHYSICAL: [(Rule, Rewrite); 8] = [
+pub(super) const PHYSICAL: [(Rule, Rewrite); 11] = [
     (Rule::KeptCounts, kept_counts::rewrite),
     (Rule::DegreeCounts, degree_counts::rewrite),
     (Rule::DistinctEnds, distinct_ends::rewrite),
@@ -92,6 +110,9 @@ pub(super) const PHYSICAL: [(Rule, Rewrite); 8] = [
     (Rule::IndexOrder, index_order::rewrite),
     (Rule::RareTypes, rare_types::rewrite),
     (Rule::LateProjection, late_projection::rewrite),
+    (Rule::IndexSkips, index_skips::rewrite),
+    (Rule::FoldedRows, folded_rows::rewrite),
+    (Rule::ReusedSubqueries, reused_subqueries::rewrite),
     (Rule::Fragments, fragments::rewrite),
 ];
 

@@ -41,6 +41,20 @@ fn best_within<'a>(
     best
 }
 
+/// Returns whether the branches are scans of labels, and a condition only asks for one of those labels.
+pub fn implies(accesses: &[Access], column: Column, condition: &Expr) -> bool {
+    let Expr::HasLabels(subject, Labels::Any(wanted)) = condition else {
+        return false;
+    };
+    let is_wanted = |access: &Access| match access {
+        Access::Scan(Some(label)) => wanted
+            .iter()
+            .any(|own| matches!(own, Labels::Name(name) if name == label)),
+        _ => false,
+    };
+    subject.as_column() == Some(column) && accesses.iter().all(is_wanted)
+}
+
 /// Returns the source that gives each entity of the branches once.
 pub fn source(accesses: &[Access], column: Column, is_edge: bool) -> Source {
     let apply = |branches| Source::Apply {

@@ -93,7 +93,7 @@ pub async fn open_planned<'a>(context: &'a Context, planned: &'a plan::Lookup, m
         filters.push(Filter::new(key, test(*probe, &operand)));
     }
     let lookup = index.map(|index| context.schema.lookup_in(index, &filters));
-    if let Some((order, lookup)) = planned.order.zip(lookup.as_ref())
+    if let Some((order, lookup)) = planned.order.as_ref().zip(lookup.as_ref())
         && (context.scans_backward || !order.descends)
         && context.is_complete(lookup.index).await?
     {

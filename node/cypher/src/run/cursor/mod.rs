@@ -78,7 +78,7 @@ pub async fn open<'a>(context: &'a Context, source: &'a Source, live: Live<'a>, 
             is_wanting: false,
             row,
         }),
-        Source::Degree(_) => unreachable!("degrees are counted for whole batches"),
+        Source::Degree(_) | Source::Factor(_) => unreachable!("degrees are counted for whole batches"),
         Source::DistinctEnds(hop) => match (row.get(hop.from), hop.length) {
             (&Datum::Node(from), Some(length)) if length.min <= length.max => {
                 Box::new(distinct_ends::DistinctEnds::new(context, hop, from, length, row))

@@ -10,7 +10,6 @@ use kotoba_graph::key::{self, Key};
 use kotoba_graph::read::{self, Pair, Read, SlotScan};
 
 use super::Cursor;
-use crate::datum::Datum;
 use crate::error::Result;
 use crate::plan::Column;
 use crate::run::adjacency::limited;
@@ -119,10 +118,7 @@ impl<'a> Scan<'a> {
         if !changes.is_empty() {
             nodes.retain(|node| !changes.hides(*node, self.label.as_deref()));
         }
-        Ok(Batch::of_column(
-            self.column,
-            nodes.into_iter().map(Datum::Node).collect(),
-        ))
+        Ok(Batch::of_nodes(self.column, nodes))
     }
 
     fn remember(&mut self) {
@@ -217,7 +213,7 @@ impl Stretch {
         let mut is_done = false;
         while !is_done && self.found.len() < wanted && !section.is_spent() {
             prefix[..2].copy_from_slice(&scan.first.number().to_be_bytes());
-            let Some(ids) = section.ids(&prefix) else {
+            let Some(ids) = section.scanned_ids(&prefix) else {
                 break;
             };
             has_read = true;

@@ -1,4 +1,4 @@
-//! Expressions that go through a list: comprehensions, quantifiers and `reduce`. They run for one row at a time.
+//! Expressions that go through a list: comprehensions, quantifiers and `reduce`. Here they run for one row at a time.
 
 use super::{Evaluator, Input, Values, evaluate, holds, prefetch};
 use crate::datum::{Arithmetic, Datum};
@@ -17,6 +17,11 @@ impl Evaluator<'_> {
     /// The rows of a batch run side by side, so that they share their rounds of reads.
     pub(super) async fn iterate(&mut self, expr: &Expr, rows: &[Position]) -> Result<Values> {
         let context = self.context;
+        if let Input::Batch(batch) = self.input
+            && let Some(values) = self.in_lockstep(batch, expr, rows).await?
+        {
+            return Ok(values);
+        }
         match &mut self.input {
             Input::Row(row) => Ok(Values::One(for_row(context, expr, row).await?.charged(&context.meter)?)),
             Input::Batch(batch) => {
@@ -101,18 +106,51 @@ async fn quantifier(context: &Context, quantifier: Quantifier, over: &Iteration,
     let (Some(mut elements), Some(condition)) = (Elements::of(context, over, row).await?, &over.filter) else {
         return Ok(Datum::Null);
     };
-    let (mut has_true, mut has_unknown) = (false, false);
-    while elements.next(context, row).await? {
-        match (quantifier, evaluate(context, condition, row).await?.truth()?) {
-            (Quantifier::All, Some(false)) | (Quantifier::None, Some(true)) => return Ok(Datum::Boolean(false)),
-            (Quantifier::Single, Some(true)) if has_true => return Ok(Datum::Boolean(false)),
-            (Quantifier::Any, Some(true)) => return Ok(Datum::Boolean(true)),
-            (_, Some(truth)) => has_true |= truth,
-            (_, None) => has_unknown = true,
+    let mut verdict = Verdict::new(quantifier);
+    while !verdict.is_final() && elements.next(context, row).await? {
+        verdict.add(evaluate(context, condition, row).await?.truth()?);
+    }
+    Ok(verdict.result())
+}
+
+/// What the elements so far say about a quantifier.
+#[derive(Clone, Copy)]
+pub(super) struct Verdict {
+    quantifier: Quantifier,
+    has_true: bool,
+    has_unknown: bool,
+    /// No further element can change this result.
+    decided: Option<bool>,
+}
+
+impl Verdict {
+    pub fn new(quantifier: Quantifier) -> Self {
+        Verdict {
+            quantifier,
+            has_true: false,
+            has_unknown: false,
+            decided: None,
         }
     }
-    let truth = matches!(quantifier, Quantifier::All | Quantifier::None) || has_true;
-    Ok((!has_unknown).then_some(truth).into())
+
+    pub fn add(&mut self, truth: Option<bool>) {
+        match (self.quantifier, truth) {
+            (Quantifier::All, Some(false)) | (Quantifier::None, Some(true)) => self.decided = Some(false),
+            (Quantifier::Single, Some(true)) if self.has_true => self.decided = Some(false),
+            (Quantifier::Any, Some(true)) => self.decided = Some(true),
+            (_, Some(truth)) => self.has_true |= truth,
+            (_, None) => self.has_unknown = true,
+        }
+    }
+
+    pub fn is_final(&self) -> bool {
+        self.decided.is_some()
+    }
+
+    pub fn result(self) -> Datum {
+        let truth = matches!(self.quantifier, Quantifier::All | Quantifier::None) || self.has_true;
+        self.decided.or((!self.has_unknown).then_some(truth)).into()
+    }
 }
 
 async fn reduce(

@@ -1,18 +1,21 @@
 //! Evaluates expressions column by column: each part of an expression runs once for all selected rows of a batch.
 //!
-//! The clauses that write, and the expressions that loop over a list, evaluate one row at a time. They use the same code, with
-//! that row as the input.
+//! The clauses that write, and the loops over long lists, evaluate one row at a time. They use the same code, with that row as
+//! the input.
 
 mod call;
 mod conditional;
 mod iterate;
+mod lockstep;
 mod membership;
+mod once;
 mod operator;
 mod record;
 mod subquery;
 mod values;
 
 pub use self::membership::TestedLists;
+pub use self::once::KnownValues;
 pub use self::record::{entries, prefetch, property};
 pub use self::values::Values;
 use super::Row;
@@ -23,6 +26,7 @@ use super::join::Boxed;
 use crate::datum::{Datum, MapShape, Path, negate};
 use crate::error::{ErrorKind, Result};
 use crate::plan::{Column, Expr};
+use crate::syntax::tree::Logic;
 
 pub struct Evaluator<'a> {
     context: &'a Context,
@@ -42,14 +46,45 @@ const ONLY_ROW: &[Position] = &[0];
 /// Returns the positions of the rows for which a condition is true.
 pub async fn filter(context: &Context, condition: &Expr, batch: &Batch) -> Result<Vec<Position>> {
     let mut rows = batch.positions();
-    let truths = Evaluator::of_batch(context, batch).values(condition, &rows).await?;
+    let mut evaluator = Evaluator::of_batch(context, batch);
+    let mut conditions = match condition {
+        Expr::Logic(Logic::And, operands) => operands.as_slice(),
+        other => std::slice::from_ref(other),
+    };
+    let all = conditions.len();
+    // Most hops are followed by a label test. Its truths for nodes are never null, and need not become values.
+    while let [Expr::HasLabels(subject, labels), rest @ ..] = conditions
+        && !rows.is_empty()
+        && let Some(Vector::Nodes(_)) = subject.as_column().and_then(|column| batch.get(column))
+    {
+        match evaluator.label_truths(subject, labels, &rows).await? {
+            Some(truths) => retain_true(&mut rows, |index| Ok(truths[index]))?,
+            None => {
+                let truths = evaluator.labels_of_records(subject, labels, &rows).await?;
+                retain_true(&mut rows, |index| truths.get(index).truth())?;
+            }
+        }
+        conditions = rest;
+    }
+    let truths = match conditions {
+        _ if rows.is_empty() || conditions.is_empty() => return Ok(rows),
+        _ if conditions.len() == all => evaluator.values(condition, &rows).await?,
+        [last] => evaluator.values(last, &rows).await?,
+        _ => evaluator.conjunction(conditions, &rows).await?,
+    };
+    retain_true(&mut rows, |index| truths.get(index).truth())?;
+    Ok(rows)
+}
+
+#[inline]
+fn retain_true(rows: &mut Vec<Position>, truth_at: impl Fn(usize) -> Result<Option<bool>>) -> Result<()> {
     let mut kept = 0;
     for index in 0..rows.len() {
         rows[kept] = rows[index];
-        kept += usize::from(truths.get(index).truth()? == Some(true));
+        kept += usize::from(truth_at(index)? == Some(true));
     }
     rows.truncate(kept);
-    Ok(rows)
+    Ok(())
 }
 
 /// A value may read the columns of the values before it.
@@ -95,8 +130,19 @@ pub async fn holds(context: &Context, condition: &Expr, row: &mut Row) -> Result
 
 /// Of SKIP or LIMIT.
 pub async fn row_count(context: &Context, count: &Expr) -> Result<usize> {
+    row_count_for(context, count, &Batch::default()).await
+}
+
+/// Does the same as [`row_count`] for a count that may read the first row of a batch. See [`IndexOrder`](crate::plan::IndexOrder).
+pub async fn row_count_for(context: &Context, count: &Expr, batch: &Batch) -> Result<usize> {
+    let is_plain = matches!(count, Expr::Constant(_) | Expr::Parameter(_));
+    let mut row = if is_plain || batch.is_empty() {
+        Row::default()
+    } else {
+        batch.row(0)
+    };
     let refuse = |detail| ErrorKind::Syntax.error(format!("{detail}: SKIP and LIMIT take an integer of 0 or more"));
-    let count = evaluate(context, count, &mut Row::default()).await?.as_integer();
+    let count = evaluate(context, count, &mut row).await?.as_integer();
     usize::try_from(count.ok_or_else(|| refuse("InvalidArgumentType"))?).map_err(|_| refuse("NegativeIntegerArgument"))
 }
 
@@ -118,6 +164,20 @@ impl<'a> Evaluator<'a> {
                 let mut values = Vec::with_capacity(rows.len());
                 for part in rows.chunks(self.context.batch_rows()) {
                     values.extend(Box::pin(self.values(expr, part)).await?.into_vec(part.len()));
+                }
+                Ok(Values::Many(values))
+            }
+            values => values,
+        }
+    }
+
+    /// Does the same as [`Evaluator::values`] for the conjunction of some conditions.
+    async fn conjunction(&mut self, conditions: &[Expr], rows: &[Position]) -> Result<Values> {
+        match Box::pin(self.logic(Logic::And, conditions, rows)).await {
+            Err(error) if error.kind() == ErrorKind::Memory && rows.len() > self.context.batch_rows() => {
+                let mut values = Vec::with_capacity(rows.len());
+                for part in rows.chunks(self.context.batch_rows()) {
+                    values.extend(Box::pin(self.conjunction(conditions, part)).await?.into_vec(part.len()));
                 }
                 Ok(Values::Many(values))
             }
@@ -186,6 +246,7 @@ impl<'a> Evaluator<'a> {
             Expr::DifferentEdges(left, right) => Box::pin(self.different_edges(left, right, rows)),
             Expr::Tentative(condition) => Box::pin(self.tentative(condition, rows)),
             Expr::Recheck(condition) => Box::pin(self.recheck(condition, rows)),
+            Expr::Once(inner) => Box::pin(once::value(context, inner)),
             Expr::Record(part, subject) => Box::pin(self.record_part(*part, subject, rows)),
             Expr::Index(operands) => Box::pin(self.index(operands, rows)),
             Expr::Slice(operands) => Box::pin(self.slice(operands, rows)),

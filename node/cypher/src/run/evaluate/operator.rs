@@ -17,6 +17,7 @@ use crate::syntax::tree::{Arithmetic, Comparison, Test};
 
 const KEPT_REGEXES: usize = 4;
 const UNITS_OF_COMPILING: usize = 5_000;
+const INTEGERS_PER_UNIT: usize = 16;
 
 impl Evaluator<'_> {
     async fn both(&mut self, left: &Expr, right: &Expr, rows: &[Position]) -> Result<[Values; 2]> {
@@ -175,6 +176,12 @@ async fn compare_all(
     operands: &[Values; 2],
 ) -> Result<Values> {
     let [left, right] = operands;
+    if let (Values::Many(values), Values::One(Datum::Integer(bound))) = (left, right)
+        && values.iter().all(|value| matches!(value, Datum::Integer(_)))
+    {
+        context.work(1 + values.len() / INTEGERS_PER_UNIT).await;
+        return Ok(Values::Many(compare_integers(values, comparison, *bound)));
+    }
     let has_element_id = exprs.iter().any(|expr| expr.is_element_id());
     let is_equal = |left: &Datum, right: &Datum| {
         if has_element_id {
@@ -201,6 +208,24 @@ async fn compare_all(
         truth,
     )
     .await
+}
+
+/// This is the most frequent comparison, and takes a fraction of the time of the general one.
+fn compare_integers(values: &[Datum], comparison: Comparison, bound: i64) -> Vec<Datum> {
+    let [if_less, if_equal, if_greater] = match comparison {
+        Comparison::Equal => [false, true, false],
+        Comparison::NotEqual => [true, false, true],
+        Comparison::Less => [true, false, false],
+        Comparison::LessOrEqual => [true, true, false],
+        Comparison::Greater => [false, false, true],
+        Comparison::GreaterOrEqual => [false, true, true],
+    };
+    let truth = |value: &Datum| match value.as_integer().cmp(&Some(bound)) {
+        Ordering::Less => if_less,
+        Ordering::Equal => if_equal,
+        Ordering::Greater => if_greater,
+    };
+    values.iter().map(|value| Datum::Boolean(truth(value))).collect()
 }
 
 async fn matches(context: &Context, text: &Datum, pattern: &Datum) -> Result<Option<bool>> {

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use kotoba_graph::id::EntityId;
 use kotoba_graph::value::{Value, ValueRef};
 use kotoba_graph::{pick, record};
 
@@ -15,8 +16,10 @@ use crate::function::{RecordPart, field_of_point};
 use crate::plan::{Column, Expr};
 use crate::run::batch::{Position, Vector};
 use crate::run::context::Context;
-use crate::run::fetch::{self, KeptRecords};
+use crate::run::fetch::{self, Fetched, KeptRecords};
 use crate::run::join::join;
+use crate::run::packed_edge::PackedEdge;
+use crate::run::slot_tables;
 use crate::syntax::tree::Labels;
 use crate::temporal::field_of;
 
@@ -27,13 +30,30 @@ impl Evaluator<'_> {
             && let Some(Vector::Edges(edges, _)) = subject.as_column().and_then(|column| batch.get(column))
         {
             let edges = Vec::from_iter(rows.iter().map(|row| edges[*row as usize]));
-            let mut found = fetch::of_edges(context, &edges, |record| edge_property(record, key)).await?;
-            let unpack = |index: &usize| Datum::Edge(context.edge_types.unpack(edges[*index]));
-            let missed = Vec::from_iter(found.missed.iter().map(unpack));
-            found.complete(join(missed.iter().map(|edge| property(context, edge, key))).await?);
-            return Ok(Values::of(found.values));
+            return property_of_edges(context, &edges, key).await;
+        }
+        if let Some((column, subjects)) = self.table_subjects(subject, rows)
+            && let Some(mut found) = Box::pin(slot_tables::properties(context, column, key, &subjects)).await?
+        {
+            if !found.missed.is_empty() {
+                let missed = Vec::from_iter(found.missed.iter().map(|index| rows[*index]));
+                let subjects = self.column(column, &missed);
+                let values = Box::pin(self.property_of(Some(column), &subjects, key, &missed)).await?;
+                found.complete(values.into_vec(missed.len()));
+            }
+            return Ok(Values::Many(found.values));
         }
         let subjects = self.evaluate(subject, rows).await?;
+        let pack = |subject: &Datum| match subject {
+            Datum::Edge(edge) => Some(context.edge_types.pack(edge.id, &edge.locator)),
+            _ => None,
+        };
+        // A statement that writes reads the record of an edge without the list of its source.
+        if let (Values::Many(subjects), false) = (&subjects, context.plan.writes)
+            && let Some(edges) = subjects.iter().map(pack).collect::<Option<Vec<_>>>()
+        {
+            return property_of_edges(context, &edges, key).await;
+        }
         self.property_of(subject.as_column(), &subjects, key, rows).await
     }
 
@@ -58,7 +78,51 @@ impl Evaluator<'_> {
         Ok(Values::of(found.values))
     }
 
+    /// Returns the column of an expression and its nodes, if a table of the statement might know them.
+    fn table_subjects(&self, subject: &Expr, rows: &[Position]) -> Option<(Column, Vec<Option<EntityId>>)> {
+        let (Input::Batch(batch), Some(column)) = (&self.input, subject.as_column()) else {
+            return None;
+        };
+        Some((column, slot_tables::subjects(batch.get(column), rows)?))
+    }
+
     pub(super) async fn has_labels(&mut self, subject: &Expr, labels: &Labels, rows: &[Position]) -> Result<Values> {
+        match self.label_truths(subject, labels, rows).await? {
+            Some(truths) => Ok(Values::Many(truths.into_iter().map(Datum::from).collect())),
+            None => self.labels_of_records(subject, labels, rows).await,
+        }
+    }
+
+    /// Tests labels with the tables of the statement. Returns none if it has no such tables yet.
+    pub(super) async fn label_truths(
+        &mut self,
+        subject: &Expr,
+        labels: &Labels,
+        rows: &[Position],
+    ) -> Result<Option<Vec<Option<bool>>>> {
+        let Some((_, subjects)) = self.table_subjects(subject, rows) else {
+            return Ok(None);
+        };
+        let Some(mut truths) = Box::pin(slot_tables::test_labels(self.context, labels, &subjects)).await else {
+            return Ok(None);
+        };
+        if truths.contains(&None) {
+            let unknown = rows.iter().zip(&truths).filter(|(_, truth)| truth.is_none());
+            let missed = Vec::from_iter(unknown.map(|(row, _)| *row));
+            let values = Box::pin(self.labels_of_records(subject, labels, &missed)).await?;
+            for (place, truth) in truths.iter_mut().filter(|truth| truth.is_none()).enumerate() {
+                *truth = values.get(place).truth()?;
+            }
+        }
+        Ok(Some(truths))
+    }
+
+    pub(super) async fn labels_of_records(
+        &mut self,
+        subject: &Expr,
+        labels: &Labels,
+        rows: &[Position],
+    ) -> Result<Values> {
         let context = self.context;
         let subjects = self.evaluate(subject, rows).await?;
         let test = |record: &[u8]| has_labels(record, labels).map(Datum::Boolean);
@@ -93,7 +157,7 @@ impl Evaluator<'_> {
         rows: &[Position],
         of_node: impl Fn(&[u8]) -> Option<Result<Datum>> + Send + Sync,
         of_other: impl Fn(&Datum) -> Option<Result<Datum>> + Send + Sync,
-    ) -> Result<fetch::Fetched> {
+    ) -> Result<Fetched> {
         let kept = match (&self.input, column, subjects) {
             (Input::Batch(batch), Some(column), Values::Many(_)) => {
                 let index = self.records.iter().position(|(own, _)| *own == column);
@@ -173,6 +237,14 @@ impl Evaluator<'_> {
     }
 }
 
+async fn property_of_edges(context: &Context, edges: &[PackedEdge], key: &str) -> Result<Values> {
+    let mut found = fetch::of_edges(context, edges, |record| edge_property(record, key)).await?;
+    let unpack = |index: &usize| Datum::Edge(context.edge_types.unpack(edges[*index]));
+    let missed = Vec::from_iter(found.missed.iter().map(unpack));
+    found.complete(join(missed.iter().map(|edge| property(context, edge, key))).await?);
+    Ok(Values::of(found.values))
+}
+
 /// Brings the records of the entities among these values into a cache, in one round.
 pub async fn prefetch(context: &Context, values: &[Datum]) -> Result<()> {
     if values.iter().filter(|value| value.is_entity()).count() > 1 {
@@ -213,7 +285,10 @@ fn node_property(record: &[u8], key: &str) -> Option<Result<Datum>> {
 
 #[inline]
 fn edge_property(record: &[u8], key: &str) -> Option<Result<Datum>> {
-    inline_value(pick::edge_property(record, key))
+    match pick::integer_of_edge(record, key) {
+        Some(integer) => Some(Ok(Datum::Integer(integer))),
+        None => inline_value(pick::edge_property(record, key)),
+    }
 }
 
 /// Returns none if the value is stored beside the record.

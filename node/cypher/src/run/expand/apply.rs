@@ -27,6 +27,7 @@ pub fn runs_for_many_rows(operators: &[Operator]) -> bool {
         | Operator::Project(_)
         | Operator::Expand(_)
         | Operator::Aggregate(_)
+        | Operator::Fold(_)
         | Operator::Distinct(_) => true,
         Operator::Sort { .. } | Operator::Skip(_) | Operator::Limit(_) | Operator::Update { .. } => false,
     })

@@ -1,5 +1,7 @@
 //! Counts the edges of the nodes of a batch. A node without edges gives no row.
 
+use std::ops::Range;
+
 use kotoba_graph::local::PREFETCHED_NODES;
 
 use super::{Expansion, Found};
@@ -12,6 +14,7 @@ use crate::run::context::{Context, MAX_BATCH_ROWS};
 use crate::run::edge_pattern::EdgePattern;
 use crate::run::join::Boxed;
 use crate::run::local::Section;
+use crate::run::slot_tables;
 use crate::run::sweep::Frontier;
 
 pub struct Degrees<'a> {
@@ -25,6 +28,8 @@ pub struct Degrees<'a> {
 struct Counting {
     first_row: usize,
     degrees: Vec<usize>,
+    /// A table of the statement has given these degrees already. This is empty without such a table.
+    known: Vec<Option<usize>>,
     opened: usize,
     frontier: Frontier<usize>,
 }
@@ -55,7 +60,8 @@ impl<'a> Degrees<'a> {
                 return !counting.frontier.is_empty();
             }
             let starts = input.get(self.hop.from);
-            let node_at = |index: usize| starts?.node(counting.first_row + index);
+            let is_known = |index: usize| counting.known.get(index).is_some_and(Option::is_some);
+            let node_at = |index: usize| starts?.node(counting.first_row + index).filter(|_| !is_known(index));
             if counting.opened.is_multiple_of(PREFETCHED_NODES) {
                 let indexes = (counting.opened..counting.degrees.len()).take(PREFETCHED_NODES);
                 self.pattern
@@ -70,11 +76,23 @@ impl<'a> Degrees<'a> {
         false
     }
 
+    async fn known_degrees(&self, input: &Batch, rows: Range<usize>) -> Option<Vec<Option<usize>>> {
+        self.hop.types.is_empty().then_some(())?;
+        let rows = Vec::from_iter(rows.map(|row| row as Position));
+        let subjects = slot_tables::subjects(input.get(self.hop.from), &rows)?;
+        Box::pin(slot_tables::degrees(self.context, self.hop.direction, &subjects)).await
+    }
+
     async fn next_rows(&mut self, input: &Batch, wanted: usize) -> Result<Option<Found>> {
         while self.next_row < input.len() {
+            let rows = self.next_row..input.len().min(self.next_row + wanted);
+            let known = self.known_degrees(input, rows.clone()).await.unwrap_or_default();
+            let mut degrees = Vec::from_iter(known.iter().map(|degree| degree.unwrap_or(0)));
+            degrees.resize(rows.len(), 0);
             let mut counting = Counting {
                 first_row: self.next_row,
-                degrees: vec![0; wanted.min(input.len() - self.next_row)],
+                degrees,
+                known,
                 opened: 0,
                 frontier: Frontier::default(),
             };

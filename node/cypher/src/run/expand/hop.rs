@@ -3,8 +3,8 @@
 use kotoba_graph::id::EntityId;
 use kotoba_graph::local::{MIN_PREFETCHED_NODES, PREFETCHED_NODES};
 
+use super::intersection::Neighbours;
 use super::{Expansion, Found};
-use crate::datum::Datum;
 use crate::error::Result;
 use crate::plan::{Hop, Live};
 use crate::run::adjacency::Adjacency;
@@ -20,6 +20,8 @@ pub struct Hops<'a> {
     context: &'a Context,
     hop: &'a Hop,
     pattern: EdgePattern<'a>,
+    /// The far ends must also be among these.
+    neighbours: Option<Box<Neighbours<'a>>>,
     keeps_edges: bool,
     keeps_ends: bool,
     /// The first input row that has not been opened.
@@ -33,7 +35,7 @@ pub struct Hops<'a> {
 struct Output {
     parents: Vec<Position>,
     edges: Vec<PackedEdge>,
-    ends: Vec<Datum>,
+    ends: Vec<EntityId>,
 }
 
 impl<'a> Hops<'a> {
@@ -42,6 +44,10 @@ impl<'a> Hops<'a> {
             context,
             hop,
             pattern: EdgePattern::of(context, hop),
+            neighbours: hop
+                .intersection
+                .as_ref()
+                .map(|other| Box::new(Neighbours::new(context, other))),
             keeps_edges: live.has(hop.edge),
             keeps_ends: live.has(hop.to.column) && !hop.to.is_bound,
             next_row: 0,
@@ -60,14 +66,21 @@ impl<'a> Hops<'a> {
         let mut used = Vec::<EntityId>::new();
         let (keeps_edges, keeps_ends) = (self.keeps_edges, self.keeps_ends);
         let context = self.context;
+        let others = hop.intersection.as_ref().and_then(|other| input.get(other.node));
+        let mut neighbours = self.neighbours.as_deref_mut();
         let mut drain = |section: &mut Section, row: Position, adjacency: &mut Adjacency, output: &mut Output| {
             let (from, to) = (adjacency.node(), target_of(row as usize));
             used.clear();
             unlike.iter().for_each(|edges| edges.edge_ids(row as usize, &mut used));
             section.units += used.len() / 4;
+            if let Some(neighbours) = &mut neighbours {
+                neighbours.move_to(context, section, others.and_then(|others| others.node(row as usize)));
+            }
+            let neighbours = neighbours.as_deref();
             adjacency.drain(context, section, wanted - output.parents.len(), |edge| {
                 let end = edge.other_end(from);
-                if to.is_some_and(|to| to != end) || used.contains(&edge.id) {
+                let is_excluded = neighbours.is_some_and(|neighbours| !neighbours.may_include(end));
+                if is_excluded || to.is_some_and(|to| to != end) || used.contains(&edge.id) {
                     return;
                 }
                 output.parents.push(row);
@@ -75,7 +88,7 @@ impl<'a> Hops<'a> {
                     output.edges.push(edge);
                 }
                 if keeps_ends {
-                    output.ends.push(Datum::Node(end));
+                    output.ends.push(end);
                 }
             });
         };
@@ -94,7 +107,7 @@ impl<'a> Hops<'a> {
             }
             let row = self.next_row;
             self.next_row += 1;
-            if row >= self.prefetched && input.len() - row >= MIN_PREFETCHED_NODES {
+            if row >= self.prefetched && (input.len() - row >= MIN_PREFETCHED_NODES || section.waits_for_disk()) {
                 self.prefetched = input.len().min(row + PREFETCHED_NODES);
                 let mut nodes = Vec::from_iter((row..self.prefetched).filter_map(|row| starts?.node(row)));
                 nodes.dedup();
@@ -135,7 +148,7 @@ impl<'a> Hops<'a> {
             values.set(self.hop.edge, Vector::Edges(edges, context.edge_types.clone()));
         }
         if self.keeps_ends {
-            values.set(self.hop.to.column, Vector::Data(ends));
+            values.set(self.hop.to.column, Vector::Nodes(ends));
         }
         Ok((!parents.is_empty()).then_some(Found { parents, values }))
     }

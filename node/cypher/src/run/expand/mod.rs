@@ -3,8 +3,10 @@
 mod apply;
 mod cursors;
 mod degree;
+mod factor;
 mod hash_join;
 mod hop;
+mod intersection;
 
 pub use self::apply::runs_for_many_rows;
 use super::batch::{Batch, Position};
@@ -46,6 +48,7 @@ impl<'a> Expander<'a> {
         let expansion: Box<dyn Expansion> = match source {
             Source::Hop(hop) if hop.length.is_none() => Box::new(hop::Hops::new(context, hop, live)),
             Source::Degree(hop) => Box::new(degree::Degrees::new(context, hop)),
+            Source::Factor(factor) => Box::new(factor::Factors::new(context, factor)),
             Source::Join(join) => Box::new(hash_join::HashJoin::new(context, source, join, live)),
             Source::Apply { branches, is_optional } if branches.len() == 1 && runs_for_many_rows(&branches[0]) => {
                 Box::new(apply::Apply::new(context, &branches[0], *is_optional))

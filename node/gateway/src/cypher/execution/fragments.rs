@@ -77,7 +77,8 @@ impl Gateway {
     /// Runs a fragment for another member, and returns its encoded result.
     pub fn serve_fragment<'a>(self: &'a Arc<Self>, request: &'a RunFragmentRequest) -> BoxFuture<'a, Option<Vec<u8>>> {
         Box::pin(async move {
-            let job: Job = message::decode(&request.body).ok()?;
+            let mut job: Job = message::decode(&request.body).ok()?;
+            job.max_result_bytes = job.max_result_bytes.min(MAX_RESULT_BYTES);
             if self.closed_because().is_some() || job.text.len() > SHORT_TEXT_BYTES {
                 return None;
             }
@@ -146,7 +147,7 @@ impl Gateway {
             attempt.start_with(inputs).ok()?;
             attempt.running().is_long = true;
             let mut result = PartialResult::new(job.slots);
-            let max_bytes = job.max_result_bytes.min(MAX_RESULT_BYTES);
+            let max_bytes = job.max_result_bytes;
             loop {
                 let progress;
                 (attempt, progress) = attempt.advance(true).await.ok()?;
@@ -230,9 +231,12 @@ impl Attempt {
             }
         }
         let job_for = |slots| Job { slots, ..job.clone() };
-        let here = here
-            .into_iter()
-            .map(|slots| gateway.run_here(client, fragment, job_for(slots)));
+        let threads = gateway.admission.parallel_steps;
+        let here = runs_for_threads(&here, threads).into_iter().map(|(slots, parts)| {
+            let mut job = job_for(slots);
+            job.max_result_bytes = parts * job.max_result_bytes.min(MAX_RESULT_BYTES);
+            gateway.run_here(client, fragment, job)
+        });
         let elsewhere = elsewhere.into_iter().map(|(member, slots)| {
             Box::pin(gateway.run_on(member, job_for(slots))) as BoxFuture<Option<PartialResult>>
         });
@@ -241,13 +245,23 @@ impl Attempt {
             bytes: AtomicUsize::new(0),
         };
         let (mut results, remote) = join(
-            gathered.take(Box::new(here), gateway.admission.parallel_steps),
+            gathered.take(Box::new(here), threads),
             gathered.take(Box::new(elsewhere), MAX_CALLS),
         )
         .await;
         results.extend(remote);
         Ok(results)
     }
+}
+
+/// Joins neighbouring parts into about one run for each thread, because each run reads the far ends of its hops by itself.
+///
+/// Returns the slots of each run, and the number of its parts.
+fn runs_for_threads(parts: &[(Slot, Slot)], threads: usize) -> Vec<((Slot, Slot), usize)> {
+    let length = parts.len().div_ceil(threads.max(1)).max(1);
+    let neighbours = parts.chunk_by(|one, next| one.1.next() == Some(next.0));
+    let runs = neighbours.flat_map(|neighbours| neighbours.chunks(length));
+    runs.map(|run| ((run[0].0, run[run.len() - 1].1), run.len())).collect()
 }
 
 type Runs<'a> = Box<dyn Iterator<Item = BoxFuture<'a, Option<PartialResult>>> + Send + 'a>;

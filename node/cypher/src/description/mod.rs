@@ -1,23 +1,24 @@
 //! A plan as EXPLAIN and PROFILE tell it: a tree whose root gives the result.
 
+mod expressions;
+mod steps;
+
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use kotoba_graph::count::Counted;
 use serde::{Deserialize, Serialize};
 
+use self::expressions::{Writer, shortened};
 use crate::command::Command;
-use crate::datum::Datum;
-use crate::fragment::Placement;
-use crate::plan::{
-    Callee, Column, Count, Creation, Expr, Hop, Lookup, Operator, Part, Plan, Probe, Source, Update, identity,
-};
-use crate::syntax::tree::{Direction, Mode, PathMode, Selector};
+use crate::plan::{Column, Creation, Expr, Operator, Part, Plan, Source, Update, identity};
+use crate::syntax::tree::{Mode, Subquery};
 
 /// A description is as deep as its plan is long, and drivers read it recursively.
 pub const MAX_OPERATORS: usize = 200;
 /// Each operator repeats the variables of its input, so a statement with very many variables lists only the first ones.
 const MAX_IDENTIFIER_BYTES: usize = 4 << 10;
+/// The table of a plan cuts off the name and the details of a step after so many bytes.
+const MAX_LINE_BYTES: usize = 120;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Description {
@@ -34,6 +35,8 @@ pub struct Description {
     pub children: Vec<Description>,
     /// False of the first operator of a query.
     has_input: bool,
+    /// False of the step that stands for a subquery in an expression.
+    pub(crate) is_operator: bool,
 }
 
 /// What one operator did.
@@ -65,6 +68,7 @@ impl Plan {
                 estimated_rows: None,
                 work: None,
                 has_input: false,
+                is_operator: true,
                 children: Vec::new(),
             };
         }
@@ -80,6 +84,7 @@ impl Plan {
             estimated_rows: input.as_ref().and_then(|input| input.estimated_rows),
             work: result_work,
             has_input: true,
+            is_operator: true,
             children: input.into_iter().collect(),
         }
     }
@@ -102,7 +107,12 @@ impl Plan {
         work: &mut dyn FnMut(usize) -> Option<Work>,
     ) -> Option<Description> {
         let mut before: Option<Description> = None;
+        let shows_subqueries = self.shows_subqueries();
         for own in operators {
+            if self.only_keeps_names(own) {
+                fill_columns(own, columns);
+                continue;
+            }
             let has_input = before.is_some();
             let mut children = Vec::from_iter(before);
             let arguments = columns.clone();
@@ -119,8 +129,12 @@ impl Plan {
                 children.extend(self.chain(subquery, &mut filled, work));
                 columns.extend(filled);
             }
+            for (kind, subquery, is_once) in subqueries_of(own).into_iter().filter(|_| shows_subqueries) {
+                let last = self.chain(subquery, &mut arguments.clone(), work);
+                children.push(Description::of_subquery(kind, is_once, last));
+            }
             fill_columns(own, columns);
-            let (operator, details) = words(own);
+            let (operator, details) = Writer(self).step(own);
             before = Some(Description {
                 operator,
                 details,
@@ -128,10 +142,20 @@ impl Plan {
                 estimated_rows: self.estimates.get(&identity(own)).copied(),
                 work: work(identity(own)),
                 has_input,
+                is_operator: true,
                 children,
             });
         }
         before
+    }
+
+    /// Returns whether an operator only copies variables under their own names. Such a step would tell a reader nothing.
+    fn only_keeps_names(&self, operator: &Operator) -> bool {
+        let keeps_name = |(column, value): &(Column, Expr)| {
+            let source = value.as_column().and_then(|source| self.variables.get(&source));
+            source.is_some() && self.variables.get(column).is_none_or(|name| Some(name) == source)
+        };
+        matches!(operator, Operator::Project(values) if values.iter().all(keeps_name))
     }
 
     fn identifiers(&self, columns: &BTreeSet<Column>) -> BTreeSet<String> {
@@ -144,15 +168,13 @@ impl Plan {
         fitting.cloned().collect()
     }
 
-    /// Without those of subqueries in expressions, which are not shown.
+    /// Without those of subqueries in expressions, which are left out of a description that would be too long with them.
     pub(crate) fn operator_count(&self) -> usize {
-        fn count(operators: &[Operator]) -> usize {
-            operators
-                .iter()
-                .map(|operator| 1 + inner(operator).into_iter().map(count).sum::<usize>())
-                .sum()
-        }
-        count(&self.operators)
+        step_count(&self.operators, false)
+    }
+
+    fn shows_subqueries(&self) -> bool {
+        step_count(&self.operators, true) <= MAX_OPERATORS
     }
 }
 
@@ -177,6 +199,7 @@ fn fill_columns(operator: &Operator, columns: &mut BTreeSet<Column>) {
             *columns = grouping.keys.iter().map(|(column, _)| *column).collect();
             columns.extend(grouping.aggregates.iter().map(|aggregate| aggregate.column));
         }
+        Operator::Fold(fold) => *columns = fold.keys.iter().copied().collect(),
         Operator::Distinct(kept) => *columns = kept.iter().copied().collect(),
         Operator::Expand(Source::Count(count)) => columns.extend(&count.columns),
         Operator::Expand(source) => source.parts(&mut |part| {
@@ -202,6 +225,7 @@ fn fill_columns(operator: &Operator, columns: &mut BTreeSet<Column>) {
 fn inner(operator: &Operator) -> Vec<&[Operator]> {
     let update = match operator {
         Operator::Expand(Source::Join(join)) => return vec![&join.build],
+        Operator::Expand(Source::Factor(factor)) => return vec![&factor.operators],
         Operator::Expand(Source::Gather(gather)) => return vec![&gather.operators],
         Operator::Expand(Source::Choice(alternatives)) => {
             return alternatives.iter().map(|own| own.operators.as_slice()).collect();
@@ -224,167 +248,58 @@ fn inner(operator: &Operator) -> Vec<&[Operator]> {
     }
 }
 
-fn words(operator: &Operator) -> (&'static str, String) {
-    let name = match operator {
-        Operator::Expand(source) => return source_words(source),
-        Operator::Filter(_) => "Filter",
-        Operator::Project(_) => "Projection",
-        Operator::Aggregate(grouping) if grouping.is_partial => "PartialAggregation",
-        Operator::Aggregate(_) => "EagerAggregation",
-        Operator::Distinct(_) => "Distinct",
-        Operator::Sort { bounds, .. } if bounds.is_empty() => "Sort",
-        Operator::Sort { rank: Some(_), .. } => "PartialTop",
-        Operator::Sort { .. } => "Top",
-        Operator::Skip(_) => "Skip",
-        Operator::Limit(_) => "Limit",
-        Operator::Update { update, .. } => match update {
-            Update::Create(_) => "Create",
-            Update::Set(_) => "Set",
-            Update::Delete { detach: true, .. } => "DetachDelete",
-            Update::Delete { .. } => "Delete",
-            Update::Merge { .. } => "Merge",
-            Update::Subquery { .. } => "SubqueryForeach",
-            Update::RowByRow(_) => "RowByRow",
-            Update::Batches(_) => "TransactionForeach",
-        },
-    };
-    (name, String::new())
-}
-
-fn source_words(source: &Source) -> (&'static str, String) {
-    let labelled = |label: &Option<String>| label.as_ref().map(|label| format!(":{label}")).unwrap_or_default();
-    match source {
-        Source::Unwind(..) => ("Unwind", String::new()),
-        Source::Scan(_, None) | Source::PartitionScan(_, None) => ("AllNodesScan", String::new()),
-        Source::Scan(_, label) | Source::PartitionScan(_, label) => ("NodeByLabelScan", labelled(label)),
-        Source::Gather(gather) => {
-            let Placement { here, elsewhere, .. } = gather.placement;
-            (
-                "Gather",
-                format!("partitions: {here} on this member, {elsewhere} on others"),
-            )
-        }
-        Source::ScanInOrder { label, .. } => ("NodeScanById", labelled(label)),
-        Source::Match(_) => ("Match", String::new()),
-        Source::Lookup(lookup) => lookup_words(std::slice::from_ref(lookup)),
-        Source::SmallestLookup(lookups) => lookup_words(lookups),
-        Source::Choice(_) => ("ChoosePlan", String::new()),
-        Source::Join(_) => ("ValueHashJoin", String::new()),
-        Source::Degree(hop) => ("Degree", arrow(hop)),
-        Source::DistinctEnds(hop) => ("VarLengthExpand(Pruning,BFS)", arrow(hop)),
-        Source::Paths(search) => match &search.selector {
-            Some(Selector { count, of_groups }) => {
-                let count = match count {
-                    Expr::Constant(Datum::Integer(count)) => count.to_string(),
-                    _ => "$…".to_owned(),
-                };
-                let groups = if *of_groups { " GROUPS" } else { "" };
-                ("StatefulShortestPath", format!("SHORTEST {count}{groups}"))
-            }
-            None => {
-                let name = match search.mode {
-                    PathMode::Walk => "Repeat(Walk)",
-                    PathMode::Trail => "Repeat(Trail)",
-                    PathMode::Acyclic => "Repeat(Acyclic)",
-                };
-                let details = if search.filter.is_some() {
-                    "pruned by allReduce"
-                } else {
-                    ""
-                };
-                (name, details.to_owned())
-            }
-        },
-        Source::Incident(incident) => ("RelationshipTypeScan", arrow_of(incident.direction, &incident.types)),
-        Source::Count(count) => count_words(count),
-        Source::Seek { finds_edges: true, .. } => ("RelationshipByIdSeek", String::new()),
-        Source::Seek { .. } => ("NodeByIdSeek", String::new()),
-        Source::Hop(hop) => {
-            let names = [
-                ["Expand(All)", "Expand(Into)"],
-                ["VarLengthExpand(All)", "VarLengthExpand(Into)"],
-            ];
-            (
-                names[usize::from(hop.length.is_some())][usize::from(hop.to.is_bound)],
-                arrow(hop),
-            )
-        }
-        Source::Ends { pattern, .. } => ("ProjectEndpoints", arrow(pattern)),
-        Source::Shortest { hop, .. } => ("ShortestPath", arrow(hop)),
-        Source::Apply { is_optional: true, .. } => ("Optional", String::new()),
-        Source::Apply { branches, .. } => (if branches.len() > 1 { "Union" } else { "Apply" }, String::new()),
-        Source::Call {
-            procedure: Callee::Given(given),
-            ..
-        } => ("ProcedureCall", given.name.clone()),
-        Source::Call {
-            procedure: Callee::Native { builtin, .. },
-            ..
-        } => ("ProcedureCall", builtin.name.to_owned()),
-    }
-}
-
-fn lookup_words(lookups: &[Lookup]) -> (&'static str, String) {
-    let details = lookups.iter().map(
-        |Lookup {
-             label,
-             index,
-             order,
-             probes,
-             ..
-         }| {
-            let method = probes.iter().find_map(|(_, probe, _)| match probe {
-                Probe::Contains => Some(" CONTAINS"),
-                Probe::EndsWith => Some(" ENDS WITH"),
-                Probe::Near => Some(" distance"),
-                Probe::InBox => Some(" withinBBox"),
-                _ => None,
-            });
-            let method = method.unwrap_or_default();
-            let order = order.map_or("", |order| if order.descends { " DESC" } else { " ASC" });
-            format!(":{label} by {index}{method}{order}")
-        },
-    );
-    let name = if lookups[0].of_edges {
-        "RelationshipIndexSeek"
-    } else {
-        "NodeIndexSeek"
-    };
-    (name, Vec::from_iter(details).join(" or "))
-}
-
-fn count_words(count: &Count) -> (&'static str, String) {
-    let names = Vec::from_iter(count.names.iter().map(|name| format!(":{name}"))).join("|");
-    match (count.counted, &count.label) {
-        (Counted::Nodes | Counted::Labels, _) => ("NodeCountFromCountStore", names),
-        (Counted::EdgeTypes, None) => ("RelationshipCountFromCountStore", names),
-        (Counted::EdgeTypes, Some((label, is_out))) => {
-            let direction = if *is_out { Direction::Out } else { Direction::In };
-            let arrow = arrow_of(direction, &Vec::from_iter(count.names.iter().cloned()));
-            ("RelationshipCountFromCountStore", format!("(:{label}){arrow}"))
+/// Returns the subqueries in the expressions of an operator, each with whether it runs only once.
+fn subqueries_of(operator: &Operator) -> Vec<(Subquery, &[Operator], bool)> {
+    fn add<'a>(part: Part<'a>, is_once: bool, found: &mut Vec<(Subquery, &'a [Operator], bool)>) {
+        match part {
+            Part::Expr(Expr::Subquery(kind, operators, _)) => found.push((*kind, operators, is_once)),
+            Part::Expr(expr) => expr.parts(&mut |part| add(part, matches!(expr, Expr::Once(_)), found)),
+            Part::Operators(_) | Part::Reads(_) | Part::Fills(_) => {}
         }
     }
+    let mut found = Vec::new();
+    operator.parts(&mut |part| add(part, false, &mut found));
+    found
 }
 
-/// In the direction in which it is walked.
-fn arrow(hop: &Hop) -> String {
-    arrow_of(hop.direction, &hop.types)
-}
-
-fn arrow_of(direction: Direction, types: &[String]) -> String {
-    let types = if types.is_empty() {
-        String::new()
-    } else {
-        format!("[:{}]", types.join("|"))
+/// Returns the number of steps that these operators take in a description.
+fn step_count(operators: &[Operator], with_subqueries: bool) -> usize {
+    let steps_of = |operator| {
+        let inner = inner(operator).into_iter().map(|own| step_count(own, with_subqueries));
+        let subqueries = if with_subqueries {
+            subqueries_of(operator)
+        } else {
+            Vec::new()
+        };
+        let subqueries = subqueries.into_iter().map(|(_, own, _)| 1 + step_count(own, true));
+        1 + inner.chain(subqueries).sum::<usize>()
     };
-    match direction {
-        Direction::Out => format!("-{types}->"),
-        Direction::In => format!("<-{types}-"),
-        Direction::Both => format!("-{types}-"),
-    }
+    operators.iter().map(steps_of).sum()
 }
 
 impl Description {
+    /// Returns the step that stands for a subquery in an expression. It repeats the rows of the subquery's last step.
+    fn of_subquery(kind: Subquery, is_once: bool, last: Option<Description>) -> Self {
+        let work = last.as_ref().and_then(|last| last.work);
+        Description {
+            operator: match kind {
+                Subquery::Exists => "ExistsSubquery",
+                Subquery::Count => "CountSubquery",
+                Subquery::Collect => "CollectSubquery",
+            },
+            details: if is_once { "once" } else { "for each row" }.to_owned(),
+            identifiers: last.as_ref().map(|last| last.identifiers.clone()).unwrap_or_default(),
+            estimated_rows: None,
+            work: work.map(|work| Work {
+                rows: work.rows,
+                ..Work::default()
+            }),
+            has_input: last.is_some(),
+            is_operator: false,
+            children: last.into_iter().collect(),
+        }
+    }
+
     /// One line for each operator, the result last. A subquery is indented, and stands before its caller.
     pub fn table(&self) -> String {
         let mut lines = Vec::new();
@@ -416,6 +331,6 @@ impl Description {
         let estimate = has_estimates.then(|| self.estimated_rows.map(|rows| rows.to_string()).unwrap_or_default());
         let work = self.work.iter().flat_map(|work| [work.rows, work.reads, work.messages]);
         let figures = estimate.into_iter().chain(work.map(|figure| figure.to_string()));
-        lines.push((name.trim_end().to_owned(), figures.collect()));
+        lines.push((shortened(name.trim_end().to_owned(), MAX_LINE_BYTES), figures.collect()));
     }
 }

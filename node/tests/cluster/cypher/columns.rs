@@ -1,0 +1,98 @@
+//! Large statements test labels against sets of ids, and read properties from cached columns. Both must follow every write.
+
+use kotoba_harness::bolt::{Bolt, COMMIT, PULL, RUN, last_word, map};
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::comparison::query;
+use kotoba_harness::wait::run;
+
+const NODES: i64 = 6_000;
+/// One transaction puts these nodes into few slots, so their scan uses columns at once.
+const CREATE: [&str; 3] = [
+    "CREATE CONSTRAINT FOR (n:N) REQUIRE n.id IS UNIQUE",
+    "UNWIND range(1, 6000) AS id CALL (id) { CREATE (:N:Marked {id: id, n: 1}) } IN TRANSACTIONS OF 500 ROWS",
+    "MATCH (a:N) MATCH (b:N {id: 1 + a.id * 7 % 6000}) CREATE (a)-[:T]->(b)",
+];
+const SUM: &str = "MATCH (a:N) RETURN sum(a.n)";
+const MARKED: &str = "MATCH (:N)-[:T]->(b) WHERE b:Marked RETURN sum(b.n)";
+/// The second reader of a slot builds its columns, and the third finds them.
+const READS_UNTIL_CACHED: usize = 3;
+
+fn filled(cluster: &Cluster, member: u64) -> Bolt {
+    let mut bolt = Bolt::connect(cluster.bolt(member));
+    for statement in CREATE {
+        assert_eq!(query(&mut bolt, statement), "");
+    }
+    bolt
+}
+
+fn expect(bolt: &mut Bolt, sum: i64, marked: i64) {
+    for _ in 0..READS_UNTIL_CACHED {
+        assert_eq!(
+            [SUM, MARKED].map(|read| query(bolt, read)),
+            [sum, marked].map(|own| own.to_string())
+        );
+    }
+}
+
+/// Returns the reads of the step that sums up.
+fn reads_of_sum(bolt: &mut Bolt) -> i64 {
+    let profile = format!("PROFILE {SUM}");
+    bolt.ask(RUN, &[profile.as_str().into(), map([]), map([])]).unwrap();
+    let (_, summary) = bolt.ask(PULL, &[map([("n", (-1).into())])]).unwrap();
+    let text = format!("{:?}", summary["profile"]);
+    let line = text
+        .split("\\n")
+        .find(|line| line.starts_with("EagerAggregation"))
+        .expect(&text);
+    line.split_whitespace().nth_back(1).unwrap().parse().unwrap()
+}
+
+#[test]
+fn columns_and_label_sets_follow_writes_on_members_with_and_without_a_replica() {
+    run(async {
+        let mut cluster = Cluster::of(3).await;
+        let without_replica = cluster.add().await;
+        cluster.join(without_replica, 1).await.unwrap();
+        cluster.ready().await;
+        let mut writer = filled(&cluster, 1);
+        let mut readers = [2, without_replica].map(|member| Bolt::connect(cluster.bolt(member)));
+        let steps = [
+            ("RETURN 1", 0, 0),
+            ("MATCH (a:N {id: 3000}) SET a.n = 11", 10, 10),
+            ("MATCH (a:N {id: 3000}) REMOVE a:Marked", 10, -1),
+            ("MATCH (a:N {id: 4000}) REMOVE a.n", 9, -2),
+            ("MATCH (a:N {id: 3000}) SET a:Marked", 9, 9),
+            ("CREATE (:N {id: 0, n: 5})", 14, 9),
+        ];
+        for (write, sum, marked) in steps {
+            query(&mut writer, write);
+            for reader in &mut readers {
+                expect(reader, NODES + sum, NODES + marked);
+            }
+        }
+        expect(&mut writer, NODES + 14, NODES + 9);
+        let reads = reads_of_sum(&mut writer);
+        assert!(reads < NODES / 10, "{reads} reads show that no columns were used");
+    });
+}
+
+#[test]
+fn a_transaction_sees_its_snapshot_and_its_own_writes_instead_of_the_columns() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let mut other = filled(&cluster, 1);
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        bolt.begin();
+        expect(&mut bolt, NODES, NODES);
+        query(&mut other, "MATCH (a:N {id: 3000}) SET a.n = 11");
+        query(&mut other, "MATCH (a:N {id: 3001}) REMOVE a:Marked");
+        expect(&mut other, NODES + 10, NODES + 9);
+        expect(&mut bolt, NODES, NODES);
+
+        bolt.query("MATCH (a:N {id: 4000}) SET a.n = 101");
+        bolt.query("MATCH (a:N {id: 4001}) REMOVE a:Marked");
+        expect(&mut bolt, NODES + 100, NODES + 99);
+        // The transaction has read the values that the other one has changed.
+        assert_eq!(last_word(&bolt.ask(COMMIT, &[]).unwrap_err()), "Outdated");
+    });
+}

@@ -9,7 +9,7 @@ use kotoba_harness::graph::{create_edge, create_node, delete_node, find_nodes};
 use kotoba_harness::settings::Pace;
 use kotoba_harness::simulation::simulate;
 use kotoba_harness::wait::{ensure, run, until};
-use kotoba_proto::ClusterError;
+use kotoba_proto::{ClusterError, RequestNumber};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
@@ -53,8 +53,15 @@ fn what_clients_do_is_counted_where_they_do_it() {
         let cluster = Cluster::with(Pace::default(), 3, PARTITIONS).await;
         let client = cluster.client_of(1);
         let mut made = Vec::new();
-        for _ in 0..20 {
-            made.push(client.execute_operation(create_node("Counted", [])).await.unwrap().id);
+        // The number of a request decides the partition of its node. Without one, the member advises the same for all.
+        for sequence in 0..20 {
+            let number = RequestNumber {
+                client_id: [7; 16],
+                sequence,
+                sent_after: None,
+            };
+            let created = client.execute_numbered(number, vec![create_node("Counted", [])]).await;
+            made.push(created.unwrap()[0].id);
         }
         // Wherever the receipt of each lies, some of these span two partitions.
         for pair in made.windows(2) {

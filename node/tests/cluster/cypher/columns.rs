@@ -6,9 +6,10 @@ use kotoba_harness::comparison::query;
 use kotoba_harness::wait::run;
 
 const NODES: i64 = 6_000;
-/// One transaction puts these nodes into few slots, so their scan uses columns at once.
-const CREATE: [&str; 3] = [
-    "CREATE CONSTRAINT FOR (n:N) REQUIRE n.id IS UNIQUE",
+/// The batches put their nodes into one slot, whose column a scan uses after a quarter of them. A unique constraint would spread them.
+const CREATE: [&str; 4] = [
+    "CREATE INDEX FOR (n:N) ON (n.id)",
+    "CALL db.awaitIndexes(60)",
     "UNWIND range(1, 6000) AS id CALL (id) { CREATE (:N:Marked {id: id, n: 1}) } IN TRANSACTIONS OF 500 ROWS",
     "MATCH (a:N) MATCH (b:N {id: 1 + a.id * 7 % 6000}) CREATE (a)-[:T]->(b)",
 ];
@@ -72,7 +73,7 @@ fn columns_and_label_sets_follow_writes_on_members_with_and_without_a_replica() 
         }
         expect(&mut writer, NODES + 14, NODES + 9);
         let reads = reads_of_sum(&mut writer);
-        assert!(reads < NODES / 10, "{reads} reads show that no columns were used");
+        assert!(reads < NODES / 3, "{reads} reads show that no columns were used");
     });
 }
 
@@ -94,5 +95,28 @@ fn a_transaction_sees_its_snapshot_and_its_own_writes_instead_of_the_columns() {
         expect(&mut bolt, NODES + 100, NODES + 99);
         // The transaction has read the values that the other one has changed.
         assert_eq!(last_word(&bolt.ask(COMMIT, &[]).unwrap_err()), "Outdated");
+    });
+}
+
+#[test]
+fn cached_degrees_follow_new_and_deleted_relationships() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let mut bolt = filled(&cluster, 1);
+        let steps = [
+            ("RETURN 1", 0, 0),
+            ("MATCH (a:N {id: 3000}) CREATE (a)-[:LOOP]->(a)", 1, 0),
+            ("MATCH (a:N {id: 3000}), (b:N {id: 10}) CREATE (a)-[:T]->(b)", 3, 0),
+            ("MATCH (:N {id: 4000})-[r]-() DELETE r", -1, 1),
+        ];
+        for (write, degrees, isolated) in steps {
+            query(&mut bolt, write);
+            for _ in 0..READS_UNTIL_CACHED {
+                let sum = query(&mut bolt, "MATCH (a:N) RETURN sum(COUNT { (a)--() })");
+                assert_eq!(sum, (2 * NODES + degrees).to_string(), "{write}");
+                let count = query(&mut bolt, "MATCH (a:N) WHERE NOT (a)--() RETURN count(a)");
+                assert_eq!(count, isolated.to_string(), "{write}");
+            }
+        }
     });
 }

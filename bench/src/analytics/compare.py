@@ -25,6 +25,9 @@ COLUMN_TYPES = {"": "STRING", "int": "INT64", "float": "DOUBLE"}
 # The first runs fill the caches of both databases.
 WARM_UP_RUNS = 3
 WRITTEN_ENTITIES = 100
+# An idle member uses less than this part of a processor.
+IDLE_SHARE = 0.1
+IDLE_WITHIN_S = 120
 
 
 class Ladybug:
@@ -75,6 +78,15 @@ class Member:
         rows, _ = self.connection.run(text, parameters)
         return rows, (time.clock_gettime(self.clock) - began) * 1000
 
+    def wait_until_idle(self) -> None:
+        """A member that has just started works in the background, which would count as the time of a statement."""
+        for _ in range(IDLE_WITHIN_S):
+            began = time.clock_gettime(self.clock)
+            time.sleep(1)
+            if time.clock_gettime(self.clock) - began < IDLE_SHARE:
+                return
+        raise SystemExit(f"the member is still busy after {IDLE_WITHIN_S} s")
+
 
 def properties_of(file: Path) -> list[str]:
     """Returns the definitions of the columns that hold properties."""
@@ -116,6 +128,9 @@ def main() -> None:
         member = Member(arguments.address, arguments.process_id)
         databases: list[Ladybug | Member] = [Ladybug(Path(folder, "graph"), arguments.csv_folder), member]
         users = member.run("MATCH (u:User) RETURN count(u)")[0][0][0]
+        # The first plan makes the member read its statistics.
+        member.run(f"EXPLAIN {next(iter(texts.values()))}")
+        member.wait_until_idle()
         for name, text in texts.items():
             for number in range(WARM_UP_RUNS + arguments.rounds):
                 times = compared_times(text, databases)

@@ -84,6 +84,9 @@ pub trait LocalGraph: Send {
     /// Returns false once the cache has had no room for what this reader has loaded.
     fn is_caching(&self) -> bool;
 
+    /// Lets the next loads evict other entries, however much the statement has loaded before.
+    fn resume_evicting(&mut self) {}
+
     /// Returns about how many keys were read from the store since the last call. A cache hit reads none.
     fn take_loaded_keys(&mut self) -> usize;
 

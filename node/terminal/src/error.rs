@@ -41,6 +41,9 @@ pub enum CliError {
     NoBolt { addresses: String, reason: String },
     #[error("Neo4j does not answer at {address}: {reason}")]
     NoNeo4j { address: String, reason: String },
+    /// The client cannot tell whether the statement writes.
+    #[error("the outcome of the statement is unknown: {0}")]
+    Unanswered(String),
     /// Details were printed already.
     #[error("the cluster is not healthy")]
     Unhealthy,
@@ -70,6 +73,14 @@ impl<E: CommandError> From<E> for CliError {
 }
 
 impl CliError {
+    /// Returns the error for a Cypher statement, which need not be a write.
+    pub fn of_statement(self) -> Self {
+        match self {
+            CliError::Cluster(ClusterError::UnknownOutcome(reason)) => CliError::Unanswered(reason),
+            other => other,
+        }
+    }
+
     /// Returns the command's own error, if this is one of that type.
     pub fn downcast_ref<E: CommandError>(&self) -> Option<&E> {
         let CliError::Command(error) = self else {
@@ -100,9 +111,11 @@ impl CliError {
             CliError::Interrupted(cause) => cause.exit_code(),
             CliError::NoBolt { .. } | CliError::NoNeo4j { .. } => Exit::Unreachable,
             CliError::Usage(_) => Exit::Usage,
-            CliError::NotFound { .. } | CliError::Refused(_) | CliError::Unhealthy | CliError::Write(_) => {
-                Exit::Refused
-            }
+            CliError::NotFound { .. }
+            | CliError::Refused(_)
+            | CliError::Unanswered(_)
+            | CliError::Unhealthy
+            | CliError::Write(_) => Exit::Refused,
         }
     }
 
@@ -111,6 +124,10 @@ impl CliError {
             CliError::Cluster(error) => advice_for(error),
             CliError::Command(error) => error.advice(),
             CliError::Interrupted(_) => Some("fix the cause and run the command again: it resumes where it stopped"),
+            CliError::Unanswered(_) => Some(
+                "if the statement writes, read the data to check before you repeat it. A long statement needs a higher \
+                 --timeout-s, up to the member's request_timeout_ms",
+            ),
             CliError::NoBolt { .. } => {
                 Some("give a member's Bolt address with --bolt HOST:PORT, or start a local cluster with `kotoba dev`")
             }

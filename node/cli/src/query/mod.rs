@@ -93,7 +93,7 @@ pub(super) async fn run(
                 let records = cluster.run(piece.text, parameters.clone()).await?;
                 print(records, args.csv.then_some(args.formulas), output, |_| ()).await
             };
-            ran.await.inspect_err(|_| {
+            ran.await.map_err(CliError::of_statement).inspect_err(|_| {
                 if done > 0 || pieces.peek().is_some() {
                     note(format!(
                         "the statement in line {} has failed; the {done} before it are committed",

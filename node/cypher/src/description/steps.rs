@@ -190,7 +190,10 @@ impl Writer<'_> {
 
     fn factor(self, factor: &Factor) -> Step {
         let name = if factor.is_optional { "OptionalCount" } else { "Count" };
-        let each = format!("once for each {}", self.name(factor.hop().from));
+        let mut each = format!("once for each {}", self.name(factor.hop().from));
+        if factor.taken > 0 {
+            each += &format!(", minus {}", factor.taken);
+        }
         (name, self.named(each, factor.column))
     }
 
@@ -229,7 +232,10 @@ impl Writer<'_> {
                 skip.map(|skip| format!(" SKIP up to {}", self.named(self.expr(&skip.1), skip.0))),
                 "",
             );
-            format!("{entity} by {}{order}{clause}{probes}{skip}", lookup.index)
+            let inside = lookup.is_inside.map_or_else(String::new, |column| {
+                format!(", {}", self.named("is inside the bounds".to_owned(), column))
+            });
+            format!("{entity} by {}{order}{clause}{probes}{skip}{inside}", lookup.index)
         };
         let name = if lookups[0].of_edges {
             "RelationshipIndexSeek"

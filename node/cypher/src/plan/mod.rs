@@ -259,6 +259,8 @@ pub struct Lookup {
     pub index: String,
     pub index_id: u32,
     pub order: Option<IndexOrder>,
+    /// This column is true if an entry alone shows that its node lies strictly inside the bounds. Otherwise it is null.
+    pub is_inside: Option<Column>,
 }
 
 /// A lookup gives its entities in the order of the last property of its index.

@@ -195,6 +195,7 @@ macro_rules! define_parts {
             fn $parts<'a>(&'a $($mut)? self, visit: &mut dyn FnMut($Part<'a>)) {
                 self.probes.$iter().for_each(|(_, _, operand)| visit($Part::Expr(operand)));
                 visit($Part::Fills(self.column));
+                self.is_inside.iter().for_each(|column| visit($Part::Fills(*column)));
                 if let Some(order) = &$($mut)? self.order {
                     visit($Part::Fills(order.rank));
                     $Part::of_values(order.skip.$iter().map(|skip| &$($mut)? **skip), visit);

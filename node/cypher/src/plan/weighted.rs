@@ -21,6 +21,8 @@ pub struct Factor {
     pub degree: Option<Column>,
     /// The edges in these columns are not counted.
     pub unlike: Vec<Column>,
+    /// So many further edges are not counted. Earlier factors stand for the hops that have used them.
+    pub taken: usize,
     /// A row whose count is zero stays, and gets null.
     pub is_optional: bool,
     /// Each row has another start, so no count is worth remembering.

@@ -443,7 +443,7 @@ impl Part {
         if chunks == ALL_CHUNKS && !is_of_huge_list {
             let records = false;
             let wanted = Wanted { records, max_loaded };
-            let load = |section: &mut Section| section.graph()?.is_caching().then(|| section.halves(list, wanted))?;
+            let load = |section: &mut Section| section.may_cache_long_list().then(|| section.halves(list, wanted))?;
             context.with_fetches(load).await;
             return;
         }

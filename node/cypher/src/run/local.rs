@@ -26,6 +26,8 @@ const UNITS_OF_A_LOADED_KEY: usize = 2;
 const UNITS_OF_A_SECTION: usize = 4_096;
 /// A round may fetch only a part of what was missed. After so many rounds, the rest is left to ordinary reads.
 pub const MAX_FETCHES: u8 = 8;
+/// So many long lists of a statement may evict other entries. A scan that meets many hubs thus cannot empty the cache.
+const MAX_EVICTING_LISTS: usize = 16;
 
 /// A read that the statement has made locally.
 #[derive(Debug)]
@@ -55,6 +57,8 @@ pub struct Local {
     pub read_count: usize,
     /// The number of lists that had to be loaded since the last prefetch of lists.
     loaded_lists: usize,
+    /// The number of long lists that the statement has offered to the cache.
+    long_lists: usize,
     rounds: usize,
 }
 
@@ -170,6 +174,20 @@ impl Section<'_> {
     /// Returns whether the next round fetches what the last read has missed.
     pub fn is_fetching(&self) -> bool {
         self.local.graph.as_ref().is_some_and(|graph| graph.is_fetching())
+    }
+
+    /// Returns whether the cache would keep a long list that is loaded next.
+    ///
+    /// Reading such a list takes so many turns that the statement has usually stopped evicting by its end.
+    pub fn may_cache_long_list(&mut self) -> bool {
+        self.local.long_lists += 1;
+        let may_evict = self.local.long_lists <= MAX_EVICTING_LISTS;
+        self.graph().is_some_and(|graph| {
+            if may_evict {
+                graph.resume_evicting();
+            }
+            graph.is_caching()
+        })
     }
 
     pub fn waits_for_disk(&self) -> bool {

@@ -488,6 +488,20 @@ pub enum Comparison {
     GreaterOrEqual,
 }
 
+impl Comparison {
+    /// Returns whether the comparison holds if its left operand is less, equal or greater.
+    pub fn truths(self) -> [bool; 3] {
+        match self {
+            Comparison::Equal => [false, true, false],
+            Comparison::NotEqual => [true, false, true],
+            Comparison::Less => [true, false, false],
+            Comparison::LessOrEqual => [true, true, false],
+            Comparison::Greater => [false, false, true],
+            Comparison::GreaterOrEqual => [false, true, true],
+        }
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Test {
     In,

@@ -202,6 +202,41 @@ fn compare_on_graphs(seeds: Range<u64>) {
 }
 
 #[test]
+fn the_arms_of_a_star_use_no_relationship_twice() {
+    let mut memory = random_graph(&mut StdRng::seed_from_u64(1));
+    let mut plain = memory.clone();
+    plain.rules = Rules::without("all").unwrap();
+    let arms = ["-[:T]->()", "-[:T]-()", "-[:T]->(:A)", "<-[:T]-()", "-[:T]->(end)"];
+    let mut products = 0;
+    for [first, second, third] in arms
+        .iter()
+        .flat_map(|a| arms.iter().flat_map(move |b| arms.map(|c| [*a, *b, c])))
+    {
+        for (keyword, result) in [(",", "count(*)"), (" MATCH", "count(*)"), (",", "sum(n.id)")] {
+            let pattern = format!("MATCH (n:B){first}, (n){second}{keyword} (n){third}");
+            let sum_of_ends = if pattern.contains("end") { ", sum(end.id)" } else { "" };
+            let text = format!("{pattern} RETURN {result}{sum_of_ends}");
+            let found = memory.run(&format!("PROFILE {text}")).unwrap();
+            assert_eq!(found.rows, plain.run(&text).unwrap().rows, "{text}");
+            products += usize::from(found.description.unwrap().table().contains("minus 2"));
+        }
+    }
+    assert!(products >= 8, "{products}");
+}
+
+#[test]
+fn a_hop_is_counted_without_statistics() {
+    let mut memory = Memory::default();
+    let create = "CREATE (hub) WITH hub UNWIND range(1, 300) AS i CREATE ()-[:T]->(hub)";
+    memory.run(create).unwrap();
+    let count = "PROFILE MATCH (a)-[:T]->(b)<-[:T]-(c) RETURN count(*)";
+    let outcome = memory.run(count).unwrap();
+    assert_eq!(crate::examples::rows_text(&outcome), (300 * 299).to_string());
+    let plan = outcome.description.unwrap().table();
+    assert!(plan.contains("Count once"), "{plan}");
+}
+
+#[test]
 fn a_fold_that_outgrows_its_memory_passes_its_rows_on() {
     let mut memory = Memory::default();
     let create = "CREATE (hub:Hub) WITH hub UNWIND range(1, 3000) AS i CREATE (n:N {i: i})-[:U]->(hub)

@@ -9,6 +9,7 @@ mod counts;
 mod derived_reads;
 mod differential;
 mod examples;
+mod index_counts;
 mod index_skips;
 mod indexes;
 mod large_values;

@@ -1,4 +1,4 @@
-//! Which index serves a search, and which of its entries are read. They are candidates: the caller tests every filter on their
+//! Which index serves a search, and which of its entries are read. They are candidates: the caller tests the filters on their
 //! records. It also reads the index's marker at its snapshot, and scans where that is absent.
 
 use std::collections::BTreeSet;
@@ -6,13 +6,15 @@ use std::collections::BTreeSet;
 use super::{Rule, Schema};
 use crate::id::Slot;
 use crate::key::SlotRange;
-use crate::key::index::{Prefix, marker};
+use crate::key::index::{Prefix, marker, without_entity, without_slot};
 use crate::query::{Filter, Test};
 use crate::read::{Read, SlotScan};
 use crate::value::Value;
 
 /// Lists of values multiply. Beyond so many ranges a property only has to exist.
 const MAX_RANGES: usize = 100_000;
+/// An entry holds a string of this length whole, even if each of its bytes is escaped.
+const MAX_EXACT_TEXT_BYTES: usize = 250;
 
 /// What a filter says of its property, the least first. Each implies that the property exists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -98,6 +100,21 @@ impl Rule {
             equal,
             has_range: shapes.get(equal) == Some(&Shape::Range),
             rule: self.id,
+        })
+    }
+
+    /// Returns a test for the entries that a lookup with these bounds reads from an index on one property.
+    ///
+    /// The test is true only if the value meets all bounds, whether they are strict or not. Returns none if entries cannot tell that.
+    pub fn test_of_inner_entries(&self, bounds: &[&Value]) -> Option<impl Fn(&[u8]) -> bool + use<>> {
+        bounds.iter().all(|bound| is_exact_bound(bound)).then_some(())?;
+        // NaN lies among the numbers, but meets no bound.
+        let values = bounds.iter().copied().chain([&Value::Float(f64::NAN)]);
+        let excluded = Vec::from_iter(values.map(|value| self.prefix().and(value).range(&[]).suffix_from));
+        Some(move |entry: &[u8]| {
+            !excluded
+                .iter()
+                .any(|value| value == without_entity(without_slot(entry)))
         })
     }
 }
@@ -188,6 +205,17 @@ impl Lookup {
             None if self.is_hashed => vec![Read::ScanSlots(SlotScan::everywhere(range.clone(), limit, false))],
             None => schema.entry_slots().map(scan).collect(),
         })
+    }
+}
+
+/// Returns whether `<` compares a bound with all values of its type as their entries sort.
+fn is_exact_bound(bound: &Value) -> bool {
+    match bound {
+        Value::Float(float) => !float.is_nan(),
+        Value::String(text) => text.len() <= MAX_EXACT_TEXT_BYTES,
+        Value::Integer(_) | Value::Date(_) | Value::LocalTime(_) | Value::LocalDateTime(_) => true,
+        Value::Time(_) | Value::DateTime(_) => true,
+        _ => false,
     }
 }
 

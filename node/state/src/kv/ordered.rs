@@ -14,6 +14,8 @@ use crate::ids::Timestamp;
 const LONG_RUN: u8 = 127;
 /// Less the number of zeros, which another byte follows.
 const RUN: u8 = 255;
+/// A key with three ids is at most about so much longer than its place.
+const SPARE_ZEROS: usize = 16;
 
 pub(super) fn put_key(out: &mut Vec<u8>, key: &[u8]) {
     let mut zeros = 0;
@@ -38,11 +40,14 @@ pub(super) fn put_key(out: &mut Vec<u8>, key: &[u8]) {
 
 /// None where the bytes are not what `put_key` writes.
 pub(super) fn take_key(input: &mut &[u8]) -> Option<Vec<u8>> {
-    let mut key = Vec::with_capacity(input.len() + 8);
+    // Every scan decodes each of its keys here. The buffer begins as zeros, so a run only moves the position.
+    let mut key = vec![0; input.len() + SPARE_ZEROS];
+    let mut length = 0;
     loop {
         let byte = take_byte(input)?;
         if byte != 0 {
-            key.push(byte);
+            key[length] = byte;
+            length += 1;
             continue;
         }
         let code = take_byte(input)?;
@@ -52,8 +57,12 @@ pub(super) fn take_key(input: &mut &[u8]) -> Option<Vec<u8>> {
             _ if input.first().is_some_and(|next| *next != 0) => (RUN - code, false),
             _ => return None,
         };
-        key.resize(key.len() + usize::from(zeros), 0);
+        length += usize::from(zeros);
+        if length + input.len() > key.len() {
+            key.resize(length + input.len(), 0);
+        }
         if is_end {
+            key.truncate(length);
             return Some(key);
         }
     }

@@ -7,10 +7,14 @@ use kotoba_conformance::naive::{Graph, INDEXES, random_pair};
 use kotoba_harness::bolt::{Bolt, COMMIT};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::comparison::query;
+use kotoba_harness::settings::Pace;
 use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::run;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use tokio::task::spawn_blocking;
+
+use super::columns::reads_of_step;
 
 const FANS: i64 = 1_200;
 const WRITES: usize = 25;
@@ -208,5 +212,26 @@ fn random_statements_on_chunked_lists_beside_a_writer_give_what_nested_loops_giv
         for reader in readers {
             reader.await.unwrap();
         }
+    });
+}
+
+#[test]
+fn a_long_statement_caches_the_list_of_a_hub_in_a_full_cache() {
+    run(async {
+        let pace = Pace {
+            state_cache_bytes: 3 << 20,
+            ..Pace::default()
+        };
+        let cluster = Cluster::with(pace, 1, 1).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        let create = "UNWIND range(1, 3000) AS id CALL () { MATCH (hub:Hub) WITH hub, apoc.text.repeat('x', 900) AS text \
+            CREATE (hub)<-[:FOLLOWS]-(:Fan {text: text, copy: text})-[:FOLLOWS]->(hub) } IN TRANSACTIONS OF 200 ROWS";
+        for statement in ["CREATE (:Hub)", create] {
+            assert_eq!(query(&mut bolt, statement), "");
+        }
+        let degree = "MATCH (hub:Hub) RETURN COUNT { (hub)<-[:FOLLOWS]-() }";
+        let fill_cache = "MATCH (fan:Fan) UNWIND range(1, 100) AS i WITH sum(size(fan.text) + i) AS sum";
+        assert_eq!(query(&mut bolt, &format!("{fill_cache} {degree}")), "6000");
+        assert_eq!(reads_of_step(&mut bolt, degree, "Degree"), 1);
     });
 }

@@ -35,15 +35,15 @@ fn expect(bolt: &mut Bolt, sum: i64, marked: i64) {
     }
 }
 
-/// Returns the reads of the step that sums up.
-fn reads_of_sum(bolt: &mut Bolt) -> i64 {
-    let profile = format!("PROFILE {SUM}");
+/// Runs a statement, and returns the reads of its first step with a name.
+pub fn reads_of_step(bolt: &mut Bolt, statement: &str, step: &str) -> i64 {
+    let profile = format!("PROFILE {statement}");
     bolt.ask(RUN, &[profile.as_str().into(), map([]), map([])]).unwrap();
     let (_, summary) = bolt.ask(PULL, &[map([("n", (-1).into())])]).unwrap();
     let text = format!("{:?}", summary["profile"]);
     let line = text
         .split("\\n")
-        .find(|line| line.starts_with("EagerAggregation"))
+        .find(|line| line.trim_start().starts_with(step))
         .expect(&text);
     line.split_whitespace().nth_back(1).unwrap().parse().unwrap()
 }
@@ -72,7 +72,7 @@ fn columns_and_label_sets_follow_writes_on_members_with_and_without_a_replica() 
             }
         }
         expect(&mut writer, NODES + 14, NODES + 9);
-        let reads = reads_of_sum(&mut writer);
+        let reads = reads_of_step(&mut writer, SUM, "EagerAggregation");
         assert!(reads < NODES / 3, "{reads} reads show that no columns were used");
     });
 }

@@ -467,6 +467,10 @@ impl LocalGraph for LocalReplicas {
         !self.reader.has_met_full_cache
     }
 
+    fn resume_evicting(&mut self) {
+        self.reader.resume_evicting();
+    }
+
     fn take_loaded_keys(&mut self) -> usize {
         mem::take(&mut self.reader.loaded_keys)
     }

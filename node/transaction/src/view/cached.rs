@@ -436,6 +436,12 @@ impl CacheReader {
     pub fn stop_evicting(&mut self) {
         self.evictions = MAX_EVICTIONS;
     }
+
+    /// Lets the reader evict as much as a new one.
+    pub fn resume_evicting(&mut self) {
+        self.evictions = 0;
+        self.has_met_full_cache = false;
+    }
 }
 
 #[cfg(test)]

@@ -109,6 +109,7 @@ impl IndexSeek<'_> {
             index: self.index.name.clone(),
             index_id: self.index.id,
             order: None,
+            is_inside: None,
         }
     }
 }

@@ -9,6 +9,7 @@ mod folded_rows;
 pub mod fragments;
 pub(super) mod hash_joins;
 mod id_order;
+mod index_counts;
 mod index_extremes;
 mod index_order;
 pub mod index_seeks;
@@ -49,6 +50,7 @@ pub(super) enum Rule {
     IdOrder,
     IndexOrder,
     IndexSkips,
+    IndexCounts,
     RareTypes,
     LateProjection,
     Intersections,
@@ -79,6 +81,7 @@ const NAMES: &[(Rule, &str)] = &[
     (Rule::IdOrder, "id_order"),
     (Rule::IndexOrder, "index_order"),
     (Rule::IndexSkips, "index_skips"),
+    (Rule::IndexCounts, "index_counts"),
     (Rule::RareTypes, "rare_types"),
     (Rule::LateProjection, "late_projection"),
     (Rule::Intersections, "intersections"),
@@ -102,7 +105,7 @@ pub(super) const LOGICAL: [(Rule, Rewrite); 6] = [
     (Rule::IndexExtremes, index_extremes::rewrite),
 ];
 
-pub(super) const PHYSICAL: [(Rule, Rewrite); 11] = [
+pub(super) const PHYSICAL: [(Rule, Rewrite); 12] = [
     (Rule::KeptCounts, kept_counts::rewrite),
     (Rule::DegreeCounts, degree_counts::rewrite),
     (Rule::DistinctEnds, distinct_ends::rewrite),
@@ -111,6 +114,7 @@ pub(super) const PHYSICAL: [(Rule, Rewrite); 11] = [
     (Rule::RareTypes, rare_types::rewrite),
     (Rule::LateProjection, late_projection::rewrite),
     (Rule::IndexSkips, index_skips::rewrite),
+    (Rule::IndexCounts, index_counts::rewrite),
     (Rule::FoldedRows, folded_rows::rewrite),
     (Rule::ReusedSubqueries, reused_subqueries::rewrite),
     (Rule::Fragments, fragments::rewrite),

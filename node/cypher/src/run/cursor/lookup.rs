@@ -23,7 +23,7 @@ use crate::error::Result;
 use crate::function::{area_near, area_of_box};
 use crate::plan::{self, Column, Probe};
 use crate::run::adjacency::limited;
-use crate::run::batch::Batch;
+use crate::run::batch::{Batch, Vector};
 use crate::run::context::{Context, lock};
 use crate::run::evaluate::evaluate;
 use crate::run::join::{Boxed, join};
@@ -49,6 +49,14 @@ pub struct Found<'a> {
     page_keys: usize,
     /// The entries that fail this test lie outside an area.
     is_in_area: Option<EntryTest>,
+    found: VecDeque<Entity>,
+    inside: Option<Inside>,
+}
+
+/// The entities whose entries show that they meet all probes. They are given apart from the others, with true in a column.
+struct Inside {
+    column: Column,
+    test: EntryTest,
     found: VecDeque<Entity>,
 }
 
@@ -99,7 +107,31 @@ pub async fn open_planned<'a>(context: &'a Context, planned: &'a plan::Lookup, m
     {
         return Ok(Box::new(Merge::new(context, planned, order, lookup)));
     }
-    open(context, planned.column, planned.of_edges, &planned.label, lookup).await
+    let found = Found {
+        inside: index.and_then(|index| Inside::of(planned, index, &filters)),
+        ..Found::new(context, planned.column, planned.of_edges, &planned.label, lookup)
+    };
+    found.open().await
+}
+
+impl Inside {
+    /// `filters` has the test of each probe.
+    fn of(planned: &plan::Lookup, index: &Rule, filters: &[Filter]) -> Option<Self> {
+        let column = planned.is_inside?;
+        let mut bounds = Vec::new();
+        for ((_, probe, _), filter) in planned.probes.iter().zip(filters) {
+            match (probe, &filter.test) {
+                (Probe::Exists, _) => {}
+                (_, Test::LessOrEqual(bound) | Test::GreaterOrEqual(bound)) => bounds.push(bound),
+                _ => return None,
+            }
+        }
+        Some(Inside {
+            column,
+            test: Box::new(index.test_of_inner_entries(&bounds)?),
+            found: VecDeque::new(),
+        })
+    }
 }
 
 /// Finds a substring or an area. Returns none if the index has to be read in the ordinary way.
@@ -164,6 +196,7 @@ impl<'a> Found<'a> {
             page_keys: FIRST_PAGE,
             is_in_area: None,
             found: VecDeque::new(),
+            inside: None,
         }
     }
 
@@ -190,6 +223,11 @@ impl<'a> Found<'a> {
         self.found = lock(&context.changes).live_edges().cloned().map(Entity::Edge).collect();
         context.work(self.found.len()).await;
         Ok(Box::new(self))
+    }
+
+    /// Returns the number of entities that are found, and have not been given yet.
+    fn ready(&self) -> usize {
+        self.found.len() + self.inside.as_ref().map_or(0, |inside| inside.found.len())
     }
 
     fn is_unique(&self) -> bool {
@@ -292,8 +330,11 @@ impl<'a> Found<'a> {
             }
             for pair in pairs {
                 let entity = self.entity_of(pair)?;
-                self.found
-                    .extend(entity.filter(|entity| lock(&context.changes).record(entity).is_none()));
+                let found = match &mut self.inside {
+                    Some(inside) if (inside.test)(&pair.0) => &mut inside.found,
+                    _ => &mut self.found,
+                };
+                found.extend(entity.filter(|entity| lock(&context.changes).record(entity).is_none()));
             }
         }
         self.open_ranges().await;
@@ -346,18 +387,24 @@ fn holders_of_value(section: &mut Section, scan: &Read) -> Option<Ids> {
 impl Cursor for Found<'_> {
     fn page(&mut self, size: usize) -> Boxed<'_, Result<Batch>> {
         Box::pin(async move {
-            if self.found.len() < size && !self.scans.is_empty() {
+            if self.ready() < size && !self.scans.is_empty() {
                 self.read().await?;
             }
-            let entities = self.found.drain(..size.min(self.found.len()));
-            Ok(Batch::of_column(
-                self.column,
-                entities.map(Entity::into_datum).collect(),
-            ))
+            let column = self.column;
+            let take = |found: &mut VecDeque<Entity>| {
+                let entities = found.drain(..size.min(found.len()));
+                Batch::of_column(column, entities.map(Entity::into_datum).collect())
+            };
+            let Some(inside) = self.inside.as_mut().filter(|inside| !inside.found.is_empty()) else {
+                return Ok(take(&mut self.found));
+            };
+            let mut batch = take(&mut inside.found);
+            batch.set(inside.column, Vector::Data(vec![Datum::Boolean(true); batch.len()]));
+            Ok(batch)
         })
     }
 
     fn is_done(&self) -> bool {
-        self.scans.is_empty() && self.found.is_empty()
+        self.scans.is_empty() && self.ready() == 0
     }
 }

@@ -212,14 +212,7 @@ async fn compare_all(
 
 /// This is the most frequent comparison, and takes a fraction of the time of the general one.
 fn compare_integers(values: &[Datum], comparison: Comparison, bound: i64) -> Vec<Datum> {
-    let [if_less, if_equal, if_greater] = match comparison {
-        Comparison::Equal => [false, true, false],
-        Comparison::NotEqual => [true, false, true],
-        Comparison::Less => [true, false, false],
-        Comparison::LessOrEqual => [true, true, false],
-        Comparison::Greater => [false, false, true],
-        Comparison::GreaterOrEqual => [false, true, true],
-    };
+    let [if_less, if_equal, if_greater] = comparison.truths();
     let truth = |value: &Datum| match value.as_integer().cmp(&Some(bound)) {
         Ordering::Less => if_less,
         Ordering::Equal => if_equal,

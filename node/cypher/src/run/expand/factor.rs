@@ -60,6 +60,7 @@ impl<'a> Factors<'a> {
         }
         let (mut parents, mut factors) = (Vec::with_capacity(input.len()), Vec::with_capacity(input.len()));
         for (row, count) in (0..).zip(counts).skip(first_row) {
+            let count = count - self.plan.taken as i64;
             if count > 0 || self.plan.is_optional {
                 parents.push(row);
                 factors.push(if count > 0 { Datum::Integer(count) } else { Datum::Null });

@@ -77,7 +77,7 @@ impl Reader<'_> {
                 let compare = |(left, (comparison, right)): (&Expr, &(Comparison, Expr))| {
                     Ok(Condition::Compare(
                         self.operand(left)?,
-                        orders_of(*comparison),
+                        comparison.truths(),
                         self.operand(right)?,
                     ))
                 };
@@ -139,17 +139,5 @@ impl Reader<'_> {
             "this filter can only test `{0}:Name`, compare `{0}.key` with numbers, and combine such tests by AND, OR, XOR and NOT",
             self.variable
         )
-    }
-}
-
-/// Returns whether a comparison holds if its left operand is less, equal or greater.
-fn orders_of(comparison: Comparison) -> [bool; 3] {
-    match comparison {
-        Comparison::Equal => [false, true, false],
-        Comparison::NotEqual => [true, false, true],
-        Comparison::Less => [true, false, false],
-        Comparison::LessOrEqual => [true, true, false],
-        Comparison::Greater => [false, false, true],
-        Comparison::GreaterOrEqual => [false, true, true],
     }
 }

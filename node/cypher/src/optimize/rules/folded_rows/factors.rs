@@ -29,12 +29,15 @@ pub fn add(optimizer: &mut Optimizer, operators: &mut Vec<Operator>, chain: &mut
             .iter()
             .any(|operator| matches!(operator, Operator::Expand(_)));
         let found = Columns::from([countable.hop.edge, countable.hop.to.column]);
-        if (is_last && rows[position] < MIN_ROWS)
-            || !are_edges_of_hops(&countable.hop.unlike, &operators[..position])
-            || is_needed(&found, &operators[end..=chain.consumer])
-        {
+        if (is_last && rows[position] < MIN_ROWS) || !are_edges_of_hops(&countable.hop.unlike, &operators[..position]) {
             continue;
         }
+        let mut later = operators[end..=chain.consumer].to_vec();
+        later.iter_mut().for_each(|operator| countable.take_from(operator));
+        if is_needed(&found, &later) {
+            continue;
+        }
+        operators.splice(end..=chain.consumer, later);
         let column = optimizer.column();
         for aggregate in aggregates_of(&mut operators[chain.consumer]) {
             // The factor is null exactly if the optional hop has found nothing.
@@ -108,7 +111,7 @@ fn are_edges_of_hops(columns: &[Column], earlier: &[Operator]) -> bool {
 }
 
 /// Returns whether the operators do more with some columns than to count them. The last operator is the consumer.
-fn is_needed(columns: &Columns, operators: &[Operator]) -> bool {
+pub fn is_needed(columns: &Columns, operators: &[Operator]) -> bool {
     let (consumer, before) = operators.split_last().expect("a chain has a consumer");
     let mut consumer = consumer.clone();
     for aggregate in aggregates_of(&mut consumer) {
@@ -128,6 +131,36 @@ fn comes_once(node: Column, earlier: &[Operator]) -> bool {
 }
 
 impl Countable {
+    /// If an operator counts the very edges of this hop, it can count one fewer instead of looking at the edge that the hop has taken.
+    fn take_from(&self, operator: &mut Operator) {
+        let Operator::Expand(Source::Factor(factor)) = operator else {
+            return;
+        };
+        let (own, other) = (&self.hop, factor.hop());
+        let has_same_filter = match (self.conditions.as_slice(), factor.condition()) {
+            ([], None) => true,
+            ([Expr::HasLabels(own_end, own_labels)], Some(Expr::HasLabels(other_end, other_labels))) => {
+                own_end.as_column() == Some(own.to.column)
+                    && other_end.as_column() == Some(other.to.column)
+                    && own_labels == other_labels
+            }
+            _ => false,
+        };
+        let has_same_edges =
+            has_same_filter && own.from == other.from && own.direction == other.direction && own.types == other.types;
+        // The hop's edge must not be one that the factor subtracts anyway.
+        let is_avoided = |edge: &Column| *edge == own.edge || own.unlike.contains(edge);
+        if has_same_edges
+            && !self.is_optional
+            && !factor.is_optional
+            && factor.unlike.contains(&own.edge)
+            && factor.unlike.iter().all(is_avoided)
+        {
+            factor.unlike.retain(|edge| *edge != own.edge);
+            factor.taken += 1;
+        }
+    }
+
     fn into_factor(mut self, column: Column) -> Factor {
         let unlike = std::mem::take(&mut self.hop.unlike);
         let degree = self.conditions.is_empty().then_some(self.hop.edge);
@@ -139,6 +172,7 @@ impl Countable {
             operators,
             degree,
             unlike,
+            taken: 0,
             is_optional: self.is_optional,
             is_new_node: false,
             column,

@@ -6,6 +6,7 @@
 mod factors;
 mod folds;
 
+pub(super) use self::factors::is_needed;
 use crate::function::Aggregation;
 use crate::optimize::cost::Estimate;
 use crate::optimize::{Optimizer, for_each_list};
@@ -113,13 +114,12 @@ fn rewrite_alternatives(optimizer: &mut Optimizer, operators: &mut Vec<Operator>
 /// Returns whether it has changed anything.
 fn rewrite_chain(optimizer: &mut Optimizer, operators: &mut Vec<Operator>, mut chain: Chain) -> bool {
     optimizer.uses_statistics = true;
-    if optimizer.planning.statistics.samples.is_empty() {
-        return false;
-    }
     let written_consumer = operators[chain.consumer].clone();
     count_rows_instead_of_entities(optimizer, operators, chain);
     let has_factors = factors::add(optimizer, operators, &mut chain);
-    let has_folds = folds::add(optimizer, operators, &mut chain);
+    // A needless factor costs little, so it is also added right after a start, and in a graph without labels.
+    let has_samples = !optimizer.planning.statistics.samples.is_empty();
+    let has_folds = has_samples && folds::add(optimizer, operators, &mut chain);
     if !has_factors && !has_folds {
         operators[chain.consumer] = written_consumer;
         return false;

@@ -3,6 +3,7 @@
 use kotoba_harness::bolt::{Bolt, COMMIT, PULL, RUN, last_word, map};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::comparison::query;
+use kotoba_harness::settings::Pace;
 use kotoba_harness::wait::run;
 
 const NODES: i64 = 6_000;
@@ -108,6 +109,13 @@ fn cached_degrees_follow_new_and_deleted_relationships() {
             ("MATCH (a:N {id: 3000}) CREATE (a)-[:LOOP]->(a)", 1, 0),
             ("MATCH (a:N {id: 3000}), (b:N {id: 10}) CREATE (a)-[:T]->(b)", 3, 0),
             ("MATCH (:N {id: 4000})-[r]-() DELETE r", -1, 1),
+            // The list of this hub is longer than a page of the scan that builds a column.
+            (
+                "MATCH (hub:N {id: 250}), (a:N) CREATE (a)-[:H]->(hub)",
+                2 * NODES - 2,
+                0,
+            ),
+            ("MATCH (:N {id: 4000})-[r]-() DELETE r", 2 * NODES - 4, 1),
         ];
         for (write, degrees, isolated) in steps {
             query(&mut bolt, write);
@@ -118,5 +126,30 @@ fn cached_degrees_follow_new_and_deleted_relationships() {
                 assert_eq!(count, isolated.to_string(), "{write}");
             }
         }
+    });
+}
+
+#[test]
+fn a_full_cache_takes_the_degrees_of_a_long_statement() {
+    run(async {
+        let pace = Pace {
+            state_cache_bytes: 8 << 20,
+            ..Pace::default()
+        };
+        let cluster = Cluster::with(pace, 1, 1).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        // The constraint spreads the nodes over all slots.
+        let constraint = "CREATE CONSTRAINT FOR (n:N) REQUIRE n.id IS UNIQUE";
+        let create =
+            "UNWIND range(1, 20000) AS id CALL (id) { CREATE (:N {id: id})-[:T]->(:N {id: -id}) } IN TRANSACTIONS";
+        for statement in [constraint, create] {
+            assert_eq!(query(&mut bolt, statement), "");
+        }
+        let isolated = "MATCH (a:N) WHERE NOT (a)--() RETURN count(a)";
+        for _ in 0..READS_UNTIL_CACHED {
+            assert_eq!(query(&mut bolt, isolated), "0");
+        }
+        let reads = reads_of_step(&mut bolt, isolated, "Expand");
+        assert!(reads < 2_000, "{reads} reads show that no columns were used");
     });
 }

@@ -402,9 +402,20 @@ impl CacheReader {
     }
 
     fn load_range(&mut self, view: &dyn View, prefix: &[u8], limits: ScanLimits, keys_only: bool) -> Option<ScanPage> {
+        self.load_between(view, prefix, &key::end_of(prefix), limits, keys_only)
+    }
+
+    /// Loads one page of the keys from `from` up to but not including `to`.
+    pub(super) fn load_between(
+        &mut self,
+        view: &dyn View,
+        from: &[u8],
+        to: &[u8],
+        limits: ScanLimits,
+        keys_only: bool,
+    ) -> Option<ScanPage> {
         self.begin_seek()?;
-        let end = key::end_of(prefix);
-        let page = scan_at(view, prefix, &end, NEWEST, limits, keys_only, &Known::new()).ok()?;
+        let page = scan_at(view, from, to, NEWEST, limits, keys_only, &Known::new()).ok()?;
         self.loaded_keys += page.pairs.len();
         page.blocked.is_empty().then_some(page)
     }

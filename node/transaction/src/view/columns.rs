@@ -1,21 +1,48 @@
 //! Builds the columns of a slot from the records and the edges of its nodes, and keeps them in the node cache.
 //!
 //! Every write of a record drops the slot's columns of properties, and every write of a half drops its degrees in that direction.
-//! The first reader after that only notes that it wants a column, and the second one builds it. A slot that is written all the
-//! time therefore costs little more than it does without columns.
+//! The first reader of a property after that only notes that it wants a column, and the second one builds it. A slot that is
+//! written all the time therefore costs little more than it does without columns. Degrees are built by their first reader,
+//! because that is much cheaper than loading the lists of the slot.
+
+use std::collections::BTreeMap;
 
 use kotoba_cache::summary::columns_of_slot;
 use kotoba_graph::columns::{Column, ColumnBuilder, ColumnName, Columns, Listed};
-use kotoba_graph::id::{EntityId, Slot};
+use kotoba_graph::id::Slot;
 use kotoba_graph::key::{self, DatabaseId};
-use kotoba_graph::local::Wanted;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::store::{Read as View, Scope};
+use kotoba_state::kv::ScanLimits;
+use kotoba_state::store::{Admit, Extract, Read as View, Scope};
 
 use super::cached::CacheReader;
 
-/// A column is not built if that would load more keys. Its reader then loads them itself, and can pause meanwhile.
+const ID_BYTES: usize = size_of::<u64>();
+/// A column of a property is not built if that would load more keys. Its reader then loads them itself, and can pause meanwhile.
 const MAX_LOADED_KEYS: usize = 2_048;
+/// A column of degrees comes from at most so many pages of halves. It lacks the nodes after them.
+const MAX_PAGES_OF_HALVES: usize = 4;
+const PAGE_OF_HALVES: ScanLimits = ScanLimits {
+    pairs: 4_096,
+    bytes: 1 << 20,
+};
+/// The degrees of a slot may always evict other entries if they are at most this large. Those of all slots then take at most 32 MiB.
+///
+/// They are much smaller than the lists that they replace. A scan takes only free room, so a full cache would never get them.
+const MAX_EVICTING_BYTES: usize = 4 << 10;
+
+/// The degrees that a scan of the halves of one slot has found. A node is given by its number.
+#[derive(Default)]
+struct CountedHalves {
+    /// A node has no degree if a page has ended within its halves. A node without halves has no entry.
+    degrees: BTreeMap<u64, Option<usize>>,
+    /// The scan has given up after this node.
+    last_node: Option<u64>,
+}
+
+fn number_at(key: &[u8], at: usize) -> Option<u64> {
+    Some(u64::from_be_bytes(*key.get(at..)?.first_chunk()?))
+}
 
 impl CacheReader {
     /// `source` is what all stored keys of the slot begin with that the column comes from.
@@ -31,53 +58,51 @@ impl CacheReader {
             Some(extract) => (Columns(extract.bytes), extract.since),
             None => (Columns::default(), Timestamp(0)),
         };
-        let builder = match columns.find(name) {
-            Listed::Built(column) => return Some((column, since)),
+        let builder = match (columns.find(name), name) {
+            (Listed::Built(column), _) => return Some((column, since)),
             _ if !self.may_load => return None,
-            Listed::Absent => None,
-            Listed::Wanted => Some(self.build(view, slot, source, name, &mut since)?),
+            (Listed::Absent, ColumnName::Property { .. }) => None,
+            (Listed::Wanted, ColumnName::Property { label, property }) => {
+                Some(self.build_values(view, slot, source, label, property, &mut since)?)
+            }
+            (Listed::Absent | Listed::Wanted, ColumnName::Degree { counts_loops, .. }) => {
+                Some(self.build_degrees(view, slot, source, counts_loops, &mut since)?)
+            }
         };
         let columns = columns.with(name, builder);
-        self.keep(view, Scope::Summary, &subject, columns.0.clone(), since);
+        let bytes = columns.0.clone();
+        if matches!(name, ColumnName::Degree { .. }) && bytes.len() <= MAX_EVICTING_BYTES {
+            view.keep_extract(Scope::Summary, &subject, Extract { bytes, since }, Admit::ByEvicting);
+        } else {
+            self.keep(view, Scope::Summary, &subject, bytes, since);
+        }
         match columns.find(name) {
             Listed::Built(column) => Some((column, since)),
             Listed::Absent | Listed::Wanted => None,
         }
     }
 
-    /// Leaves out the nodes whose keys have an intent. Raises `since` to the newest write of the others.
-    fn build(
+    /// Builds the column of a property. Leaves out the nodes that have an intent. Raises `since` to the newest write of the others.
+    fn build_values(
         &mut self,
         view: &dyn View,
         slot: Slot,
         source: &[u8],
-        name: ColumnName,
+        label: &str,
+        property: &str,
         since: &mut Timestamp,
     ) -> Option<ColumnBuilder> {
-        let range = match name {
-            ColumnName::Property { label, .. } => key::label_everywhere(label),
-            ColumnName::Degree { .. } => key::nodes_everywhere(),
-        };
-        let database = DatabaseId::of(source);
-        let (nodes, _) = self.ids(view, &database.stored(range.in_slot(slot).0))?;
+        let (prefix, _) = key::label_everywhere(label).in_slot(slot);
+        let (nodes, _) = self.ids(view, &DatabaseId::of(source).stored(prefix))?;
         let last_loaded_key = self.loaded_keys + MAX_LOADED_KEYS;
-        let (mut builder, mut key) = (ColumnBuilder::default(), source.to_vec());
+        let mut builder = ColumnBuilder::default();
+        let mut key = source.to_vec();
         for node in nodes.iter() {
             key.truncate(source.len());
             key.extend(node.number().to_be_bytes());
-            match name {
-                ColumnName::Property { property, .. } => {
-                    if let Some(record) = self.node(view, &key) {
-                        builder.add(node, &record.bytes, property);
-                        *since = record.since.max(*since);
-                    }
-                }
-                ColumnName::Degree { is_out, counts_loops } => {
-                    if let Some((degree, own_since)) = self.degree(view, &key, node, is_out, counts_loops) {
-                        builder.add_degree(node, degree);
-                        *since = own_since.max(*since);
-                    }
-                }
+            if let Some(record) = self.node(view, &key) {
+                builder.add(node, &record.bytes, property);
+                *since = record.since.max(*since);
             }
             (self.loaded_keys <= last_loaded_key).then_some(())?;
         }
@@ -86,29 +111,60 @@ impl CacheReader {
         Some(builder)
     }
 
-    /// `head` is what the stored keys of the node's halves in that direction begin with.
-    fn degree(
+    /// Builds a column of degrees, unless a half has an intent. Raises `since` to the newest write of a half.
+    fn build_degrees(
         &mut self,
         view: &dyn View,
-        head: &[u8],
-        node: EntityId,
-        is_out: bool,
+        slot: Slot,
+        source: &[u8],
         counts_loops: bool,
-    ) -> Option<(usize, Timestamp)> {
-        let (types, mut since) = self.edge_types(view, head)?;
-        let wanted = Wanted {
-            records: false,
-            max_loaded: MAX_LOADED_KEYS / 2,
-        };
-        let (mut degree, mut list) = (0, Vec::new());
-        for edge_type in &types {
-            list.clear();
-            key::put_halves_begin(&mut list, node, is_out, Some(edge_type));
-            DatabaseId::of(head).insert_prefix(&mut list, 0);
-            let (halves, own_since) = self.halves(view, &list, wanted)?;
-            degree += halves.len() - if counts_loops { 0 } else { halves.leading_to(node).len() };
-            since = since.max(own_since);
+        since: &mut Timestamp,
+    ) -> Option<ColumnBuilder> {
+        let (prefix, _) = key::nodes_everywhere().in_slot(slot);
+        let (nodes, _) = self.ids(view, &DatabaseId::of(source).stored(prefix))?;
+        let counted = self.count_halves(view, source, counts_loops, since)?;
+        let last_node = counted.last_node.unwrap_or(u64::MAX);
+        let mut builder = ColumnBuilder::default();
+        for node in nodes.iter().take_while(|node| node.number() <= last_node) {
+            if let Some(degree) = counted.degrees.get(&node.number()).copied().unwrap_or(Some(0)) {
+                builder.add_degree(node, degree);
+            }
         }
-        Some((degree, since))
+        Some(builder)
+    }
+
+    /// Scans the halves of a slot in one direction. That takes far fewer seeks than loading each list, and fills no cache.
+    fn count_halves(
+        &mut self,
+        view: &dyn View,
+        source: &[u8],
+        counts_loops: bool,
+        since: &mut Timestamp,
+    ) -> Option<CountedHalves> {
+        let mut counted = CountedHalves::default();
+        let mut from = source.to_vec();
+        let end = key::end_of(source);
+        for _ in 0..MAX_PAGES_OF_HALVES {
+            let page = self.load_between(view, &from, &end, PAGE_OF_HALVES, true)?;
+            *since = page.since.max(*since);
+            for (half, _) in &page.pairs {
+                // A half begins with its node. It ends with its far end and its edge.
+                let node = number_at(half, source.len())?;
+                let far_end = number_at(half, half.len().checked_sub(2 * ID_BYTES)?)?;
+                if let Some(degree) = counted.degrees.entry(node).or_insert(Some(0)) {
+                    *degree += usize::from(counts_loops || far_end != node);
+                }
+            }
+            let Some(resume) = page.resume else {
+                counted.last_node = None;
+                break;
+            };
+            // This node is usually a hub, whose other halves are not worth scanning.
+            let node = number_at(&resume, source.len())?;
+            counted.degrees.insert(node, None);
+            counted.last_node = Some(node);
+            from = key::end_of(&resume[..source.len() + ID_BYTES]);
+        }
+        Some(counted)
     }
 }

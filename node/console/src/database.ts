@@ -9,6 +9,12 @@ const PING_WITHIN_MS = 8_000;
 /** Each member is tried once. Behind a port-forward each try leads to another one. */
 const LEAST_TRIES = 3;
 
+/**
+ * The beginning of the console's own statements, by which the view Statements leaves them out.
+ * It names the default planner in an unusual spelling, because the statistics keep no comments.
+ */
+export const OWN_PREFIX = "CYPHER planner=Cost ";
+
 export const link = signal({ address: location.host, isUp: false });
 /** Tells of a member that has gone away. */
 export const notice = signal("");
@@ -17,7 +23,7 @@ export const notice = signal("");
 export const asksForLogin = signal<{ refusal: string } | undefined>(undefined);
 export const user = signal("");
 /** The database of all statements. It is empty for the user's home database. */
-export const database = signal("");
+export const database = signal(new URLSearchParams(location.search).get("database")?.toLowerCase() ?? "");
 
 export interface Result {
   columns: string[];
@@ -32,26 +38,35 @@ interface Limits {
   cancel?: AbortSignal;
   metadata?: Record<string, string>;
   inDatabase?: string;
+  /** The driver of another member than the one in use. */
+  through?: Driver;
 }
 
 /** The first is in use. */
 let addresses = [location.host];
+/** The members at the time of the first status. The policy of the page forbids connections to those that join later. */
+let firstAddresses: string[] | undefined;
 /** Kept in this page alone: a reload asks again. */
 let token: AuthToken = { scheme: "none", credentials: "" };
 let driver = open();
 let checking: Promise<void> | undefined;
 let gone: string | undefined;
 
-function open(): Driver {
+/** The drivers that ask the other members for their samples, by address. */
+const otherDrivers = new Map<string, Driver>();
+
+function open(address = addresses[0]): Driver {
   const isSecure = location.protocol === "https:";
-  const port = /:\d+$/.test(addresses[0]) ? "" : isSecure ? ":443" : ":80";
+  const port = /:\d+$/.test(address) ? "" : isSecure ? ":443" : ":80";
   const options = { useBigInt: true, connectionTimeout: 3_000, fetchSize: 2_000, telemetryDisabled: true };
-  return neo4j.driver(`${isSecure ? "bolt+s" : "bolt"}://${addresses[0]}${port}`, token, options);
+  return neo4j.driver(`${isSecure ? "bolt+s" : "bolt"}://${address}${port}`, token, options);
 }
 
 export async function logIn(name: string, password: string) {
   await checking?.catch(() => {});
   driver.close().catch(() => {});
+  otherDrivers.forEach((other) => other.close().catch(() => {}));
+  otherDrivers.clear();
   token = { scheme: "basic", principal: name, credentials: password };
   driver = open();
   await (checking = findMember().finally(() => (checking = undefined)));
@@ -63,6 +78,7 @@ export function learnMembers(members: string[]) {
   const plain = (address: string) => address.replace(/^localhost:/, "127.0.0.1:");
   if (!members.includes(plain(location.host))) return;
   addresses.push(...members.filter((member) => !addresses.map(plain).includes(member)));
+  firstAddresses ??= [...addresses];
 }
 
 /** Makes sure that a member answers. A statement is never sent twice, so this comes before it. */
@@ -77,7 +93,11 @@ async function findMember() {
     const address = addresses[0];
     try {
       // The chosen database may have been dropped, and a user may have no right to the home database.
-      await run("CALL db.ping()", {}, { cancel: AbortSignal.timeout(PING_WITHIN_MS), inDatabase: "system" });
+      await run(
+        `${OWN_PREFIX}CALL db.ping()`,
+        {},
+        { cancel: AbortSignal.timeout(PING_WITHIN_MS), inDatabase: "system" },
+      );
       if (gone)
         notice.value =
           gone === address
@@ -107,9 +127,9 @@ async function findMember() {
 export function run(
   text: string,
   parameters: object = {},
-  { maxRows = Infinity, timeoutMs, cancel, metadata, inDatabase = database.value }: Limits = {},
+  { maxRows = Infinity, timeoutMs, cancel, metadata, inDatabase = database.value, through = driver }: Limits = {},
 ): Promise<Result> {
-  const [session, result] = [driver.session({ database: inDatabase }), { columns: [], rows: [] } as Result];
+  const [session, result] = [through.session({ database: inDatabase }), { columns: [], rows: [] } as Result];
   let onCancel = () => {};
   const ran = new Promise<Result>((resolve, reject) => {
     cancel?.throwIfAborted();
@@ -135,19 +155,24 @@ export function codeOf(error: unknown): string {
 }
 
 /** For the console's own statements: an object for each row. */
-export async function records<T>(
-  text: string,
-  parameters: object = {},
-  timeoutMs = 10_000,
-  metadata?: Limits["metadata"],
-): Promise<T[]> {
+export async function records<T>(text: string, parameters: object = {}, limits: Limits = {}): Promise<T[]> {
   await connect();
-  const { columns, rows } = await run(text, parameters, {
-    timeoutMs,
-    metadata,
-    cancel: AbortSignal.timeout(2 * timeoutMs),
-  });
+  const timeoutMs = limits.timeoutMs ?? 10_000;
+  const deadline = AbortSignal.timeout(2 * timeoutMs);
+  const cancel = limits.cancel ? AbortSignal.any([limits.cancel, deadline]) : deadline;
+  const { columns, rows } = await run(OWN_PREFIX + text, parameters, { ...limits, timeoutMs, cancel });
   return rows.map((row) => Object.fromEntries(columns.map((name, at) => [name, row[at]])) as T);
+}
+
+/** Runs a statement at each member that the page can reach, and returns the rows of those that answer. */
+export async function recordsOfMembers<T>(text: string): Promise<T[]> {
+  const reachable = addresses.filter((address, position) => position === 0 || firstAddresses?.includes(address));
+  const answers = reachable.map((address, position) => {
+    if (position > 0 && !otherDrivers.has(address)) otherDrivers.set(address, open(address));
+    const through = position > 0 ? otherDrivers.get(address) : undefined;
+    return records<T>(text, {}, { inDatabase: "system", timeoutMs: 3_000, through }).catch(() => []);
+  });
+  return (await Promise.all(answers)).flat();
 }
 
 /** Repeats work while the page is visible, until the function that it returns is called. */

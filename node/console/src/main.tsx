@@ -1,17 +1,20 @@
-// The page: its header, and one of four views. All it knows comes over Bolt.
+// The page: its header, and one of its views. All it knows comes over Bolt.
 
 import { signal } from "@preact/signals";
 import { render } from "preact";
 import { ClusterView } from "./cluster/view";
 import { status, watchStatus } from "./cluster/status";
 import { asksForLogin, database, link, notice, user } from "./database";
+import { DatabaseMenu } from "./databases/menu";
+import { DatabasesView } from "./databases/view";
+import { LoadView } from "./load/view";
 import { LoginForm } from "./login";
 import { isDark, theme } from "./preferences";
 import { QueryView } from "./query/view";
 import { SchemaView } from "./schema/view";
 import { StatementsView } from "./statements/view";
 
-const VIEWS = ["Query", "Schema", "Statements", "Cluster"];
+const VIEWS = ["Query", "Schema", "Load", "Statements", "Databases", "Cluster"];
 const named = () => VIEWS.find((name) => `#${name.toLowerCase()}` === location.hash) ?? "Query";
 const view = signal(named());
 addEventListener("hashchange", () => (view.value = named()));
@@ -31,7 +34,9 @@ function Views() {
   return (
     <>
       <QueryView isHidden={view.value !== "Query"} />
-      {view.value === "Schema" && <SchemaView />}
+      {view.value === "Schema" && <SchemaView key={database.value} />}
+      {view.value === "Load" && <LoadView />}
+      {view.value === "Databases" && <DatabasesView />}
       {view.value === "Statements" && <StatementsView />}
       {view.value === "Cluster" && <ClusterView />}
     </>
@@ -53,7 +58,7 @@ function Page() {
           ))}
         </nav>
         <Link />
-        {database.value && <span title="The command :use chooses another database">{database.value}</span>}
+        {!asksForLogin.value && <DatabaseMenu />}
         {user.value && <button onClick={() => location.reload()}>Log out {user.value}</button>}
         <button onClick={() => (theme.value = isDark.value ? "light" : "dark")}>
           {isDark.value ? "Light" : "Dark"}

@@ -65,7 +65,8 @@ export interface Style {
 export const history = ofUser<string>("history");
 export const saved = stored<{ name: string; text: string }[]>("saved", []);
 export const styles = stored<Style[]>("styles", []);
-export const metLabels = stored<string[]>("labels", []);
+/** The labels of each database, in the order in which this browser has met them. */
+export const metLabels = stored<[database: string, labels: string[]][]>("labels.databases", []);
 /** The sample graph was created from this browser, and its examples have not been hidden. */
 export const wantsExamples = stored("examples", false);
 export const theme = stored<"light" | "dark" | "system">("theme", "system");

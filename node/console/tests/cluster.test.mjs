@@ -13,14 +13,12 @@ test("an index that is being built shows its progress", async (t) => {
   await query("UNWIND range(1, 60000) AS i CALL (i) { CREATE (:Row {i: i}) } IN TRANSACTIONS OF 5000 ROWS");
   const page = await open(t, `http://${host}:7680/#schema`);
   await shows(region(page, "Indexes"), /None/);
+  const list = await open(t, `http://${host}:7680/#databases`);
   let isSeen = false;
-  page
-    .getByText(/\d+ % built/)
-    .waitFor()
-    .then(
-      () => (isSeen = true),
-      () => {},
-    );
+  Promise.all([page, region(list, "Index builds")].map((place) => place.getByText(/\d+ % built/).waitFor())).then(
+    () => (isSeen = true),
+    () => {},
+  );
   // A fast machine builds it between two looks of the page.
   await until(async () => {
     for (const statement of [

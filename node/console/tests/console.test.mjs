@@ -146,7 +146,7 @@ test("the editor completes names, and shows an error at its place", async (t) =>
     [", colle", "collect"],
   ]) {
     await page.keyboard.type(typed);
-    const selected = page.getByRole("option", { selected: true });
+    const selected = page.getByRole("listbox").getByRole("option", { selected: true });
     // The page reads functions and properties after the labels, so they may arrive after the typing.
     await until(async () => {
       if ((await selected.count()) === 0) await page.keyboard.press("Control+Space");
@@ -159,7 +159,7 @@ test("the editor completes names, and shows an error at its place", async (t) =>
 
   await editor.fill("");
   await page.keyboard.type("USE neo4j LOAD CSV WITH HEADERS FROM $url AS row FIELDT");
-  await shows(page.getByRole("option", { selected: true }), /^FIELDTERMINATOR/);
+  await shows(page.getByRole("listbox").getByRole("option", { selected: true }), /^FIELDTERMINATOR/);
   await page.keyboard.press("Tab");
   await page.keyboard.type(" $end insert (user) FINISH");
   const keywords = "USE LOAD CSV WITH HEADERS FROM AS FIELDTERMINATOR insert FINISH".split(" ");

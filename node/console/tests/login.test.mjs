@@ -32,6 +32,13 @@ test("a user logs in, has the rights of the role, and logs out", async (test) =>
   await run(page, "RETURN 6 * 7 AS answer");
   await shows(result(page), /42/);
   await picture(page, "logged-in");
+  await page.getByRole("link", { name: "Load" }).click();
+  await page
+    .getByLabel("CSV file")
+    .setInputFiles({ name: "a.csv", mimeType: "text/csv", buffer: Buffer.from("a\n1\n") });
+  await page.getByLabel("Label", { exact: true }).fill("Person");
+  await button(page, "Load into neo4j").click();
+  await shows(page.getByRole("region", { name: "Progress" }), /were refused.*needs the role writer/);
   await button(page, "Log out bob").click();
   await button(page, "Log in").waitFor();
 });

@@ -61,6 +61,21 @@ export function member(number, ...words) {
   );
 }
 
+/** Starts a backup that reads slowly enough to be seen. */
+export function slowBackup() {
+  return start(
+    "--cluster",
+    `${host}:7700`,
+    "backup",
+    "create",
+    join(folder, "backups"),
+    "--mib-per-s",
+    "1",
+    "--parallel",
+    "1",
+  );
+}
+
 export function kotoba(...words) {
   return execFileSync(BINARY, ["--cluster", `${host}:7700`, ...words], { encoding: "utf8", stdio: "pipe" });
 }

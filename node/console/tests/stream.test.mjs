@@ -108,7 +108,7 @@ test("parameters are set, listed and cleared, and keep their types", async (t) =
 
   await page.getByRole("textbox", { name: "Cypher" }).fill("");
   await page.keyboard.type("RETURN $sev");
-  await shows(page.getByRole("option", { selected: true }), /^seven/);
+  await shows(page.getByRole("listbox").getByRole("option", { selected: true }), /^seven/);
   await page.getByRole("textbox", { name: "Parameters" }).fill("{seven: $seven * 10}");
   await answers(page, "RETURN $seven + $next", /\b78\b/);
   await page.getByRole("textbox", { name: "Parameters" }).fill("");

@@ -18,6 +18,8 @@ export interface Member {
   diskAvailableBytes: bigint;
   isDiskFull: boolean;
   waitingFor: string;
+  /** The running backups of the cluster. Only the member that answers has this list. */
+  backups?: { id: string; heldUntilMs: bigint }[];
 }
 
 export interface Partition {
@@ -37,11 +39,16 @@ export interface Status {
   moves: { partition: bigint; fromId: bigint | null; toId: bigint | null; step: string }[];
 }
 
+/** The samples are left out, because they are large and only the charts need them. */
+const STATUS = `CALL kotoba.status() YIELD clusterId, memberId, leaderId, isHealthy, findings, members, partitions, moves
+  RETURN clusterId, memberId, leaderId, isHealthy, findings, partitions, moves,
+    [member IN members | member {.*, samples: null}] AS members`;
+
 export const status = signal<Status | undefined>(undefined);
 
 export function watchStatus() {
   poll(async () => {
-    const [now] = await records<Status>("CALL kotoba.status()");
+    const [now] = await records<Status>(STATUS, {}, { inDatabase: "system" });
     learnMembers(now.members.flatMap((member) => member.httpAddress ?? []));
     status.value = now;
   }, 1_500);

@@ -2,6 +2,7 @@
 
 import { link } from "../database";
 import { counted, printable } from "../text";
+import { Charts } from "./charts";
 import { type Member, type Partition, type Status, status } from "./status";
 
 const MARKS = { leader: "●", follower: "○", learner: "◌", behind: "▲", diverged: "✕" };
@@ -122,10 +123,15 @@ function Partitions({ now }: { now: Status }) {
   );
 }
 
-function Moves({ now }: { now: Status }) {
+export function Moves({ now }: { now: Status }) {
   const place = (word: string, id: bigint | null) => {
     const member = now.members.find((member) => member.id === id);
     return member ? ` ${word} ${nameOf(member)}` : "";
+  };
+  const remaining = ({ partition, toId }: Status["moves"][number]) => {
+    const replicas = now.partitions.find(({ id }) => id === partition)?.replicas;
+    const lag = replicas?.find(({ memberId }) => memberId === toId)?.lagEntries;
+    return lag ? `, ${counted(lag, "log entry", "log entries")} to get` : "";
   };
   return (
     <section aria-label="Moves">
@@ -133,7 +139,7 @@ function Moves({ now }: { now: Status }) {
       {now.moves.length === 0 && <p class="quiet">No partition is moving.</p>}
       <ul>
         {now.moves.map((move) => (
-          <li>{`Partition ${move.partition}${place("from", move.fromId)}${place("to", move.toId)}: ${printable(move.step)}`}</li>
+          <li>{`Partition ${move.partition}${place("from", move.fromId)}${place("to", move.toId)}: ${printable(move.step)}${remaining(move)}`}</li>
         ))}
       </ul>
     </section>
@@ -145,7 +151,7 @@ export function ClusterView() {
   return (
     <main class="page">
       {now ? (
-        [Health, Members, Partitions, Moves].map((Part) => <Part now={now} />)
+        [Health, Charts, Members, Partitions, Moves].map((Part) => <Part now={now} />)
       ) : (
         <p class="empty">Waiting for a member…</p>
       )}

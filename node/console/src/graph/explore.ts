@@ -35,7 +35,7 @@ export async function connectNodes(graph: Graph) {
   const [ids, before] = [graph.nodes.map(({ id }) => BigInt(id)), graph.edges.length];
   // Without the WITH every pair of nodes would be looked up.
   const statement = `UNWIND $ids AS id MATCH (a)-[r]->(b) WHERE id(a) = id WITH r, b WHERE id(b) IN $ids RETURN r LIMIT ${CONNECTING_EDGES}`;
-  addResult(graph, await records(statement, { ids }, CONNECT_WITHIN_MS, momentMetadata()));
+  addResult(graph, await records(statement, { ids }, { timeoutMs: CONNECT_WITHIN_MS, metadata: momentMetadata() }));
   if (graph.edges.length > before) graph.version.value++;
 }
 
@@ -47,7 +47,11 @@ export async function openNeighbours(graph: Graph, node: GraphNode): Promise<str
     .filter(({ source, target }) => source === node || target === node)
     .map(({ id }) => BigInt(id));
   const statement = `MATCH (n)-[r]-(m) WHERE id(n) = $id AND NOT id(r) IN $known RETURN r, m LIMIT ${PORTION + 1}`;
-  const found = await records(statement, { id: BigInt(node.id), known }, 30_000, momentMetadata());
+  const found = await records(
+    statement,
+    { id: BigInt(node.id), known },
+    { timeoutMs: 30_000, metadata: momentMetadata() },
+  );
   node.isPinned = true;
   addResult(graph, found.slice(0, PORTION), node).version.value++;
   if (found.length > PORTION) return `Opened ${PORTION} relationships. There are more: open the node again.`;

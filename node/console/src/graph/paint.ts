@@ -2,6 +2,7 @@
 
 import type { ZoomTransform } from "d3-zoom";
 import { appearancesOf } from "./appearance";
+import { byDegree } from "./hubs";
 import type { Graph, GraphEdge, GraphNode } from "./model";
 import { FEW_NODES } from "./sizes";
 import { Space } from "./space";
@@ -10,6 +11,8 @@ import { type Measure, placeWords, type Point, type Words } from "./words";
 
 export const RADIUS = 16;
 const DETAILED_NODES = 400;
+/** The number of nodes that get a caption if there is no room for all. */
+const CAPTIONED_HUBS = 30;
 const DETAILED_EDGES = 600;
 /** A canvas strokes many short paths much faster than one long one. */
 const EDGES_PER_PATH = 64;
@@ -76,14 +79,17 @@ export function paint(context: Context, scene: Scene) {
     context.stroke();
   }
 
-  if (!isLegible || nodes.length > DETAILED_NODES) return;
+  const hasRoom = isLegible && nodes.length <= DETAILED_NODES;
+  const captioned = byDegree(graph)
+    .filter((node) => isInSight(node))
+    .slice(0, hasRoom ? undefined : CAPTIONED_HUBS);
   const centreOf = ({ x, y }: GraphNode) => view.apply([x, y]);
   const { captions, types } = placeWords(
     new Space(width, height, view),
     measuring(context),
     radius,
-    nodes.map((node) => ({ centre: centreOf(node), radius: radius * scaleOf(node), caption: captionOf(node) })),
-    (isDetailed ? edges : []).map((edge) => ({
+    captioned.map((node) => ({ centre: centreOf(node), radius: radius * scaleOf(node), caption: captionOf(node) })),
+    (isDetailed && hasRoom ? edges : []).map((edge) => ({
       from: centreOf(edge.source),
       middle: view.apply(middleOf(edge)),
       to: centreOf(edge.target),

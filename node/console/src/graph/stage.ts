@@ -10,7 +10,7 @@ import { appearancesOf } from "./appearance";
 import type { Progress, Request } from "./layout";
 import type { Graph, GraphNode } from "./model";
 import { middleOf, paint, RADIUS, type Selection } from "./paint";
-import { labelSizes } from "./style";
+import { captionOf, labelSizes } from "./style";
 
 const DIRECTIONS: Record<string, [number, number]> = {
   ArrowLeft: [-1, 0],
@@ -20,8 +20,10 @@ const DIRECTIONS: Record<string, [number, number]> = {
 };
 /** How far beside a small thing a click still hits it, in pixels. */
 const TOLERANCE = 7;
-/** What captions and the buttons need around the nodes, in pixels. */
-const MARGINS = { width: 120, height: 110 };
+/** What captions need around the nodes, in pixels. */
+const MARGINS = { width: 120, height: 90 };
+/** The usual width of a character of a caption, in pixels. */
+const CHARACTER_WIDTH = 7;
 /** How far a layout moves nodes: from nothing, after an addition, and hardly at all. */
 const HEAT = { first: 1, grown: 0.5, resumed: 0.05 };
 
@@ -93,9 +95,16 @@ export class Stage {
 
   fit() {
     if (this.graph.nodes.length === 0) return;
-    const [xs, ys] = [this.graph.nodes.map(({ x }) => x), this.graph.nodes.map(({ y }) => y)];
+    const { nodes, edges } = this.graph;
+    // Loops and edges that bow reach beyond their nodes.
+    const bends = edges.filter(({ source, target, bundle }) => source === target || bundle.length > 1).map(middleOf);
+    const xs = [...nodes.map(({ x }) => x), ...bends.map(([x]) => x)];
+    const ys = [...nodes.map(({ y }) => y), ...bends.map(([, y]) => y)];
     const [left, right, top, bottom] = [Math.min(...xs), Math.max(...xs), Math.min(...ys), Math.max(...ys)];
-    const scale = Math.min(1.4, this.room.width / (right - left + 1), this.room.height / (bottom - top + 1));
+    const outermost = [left, right].flatMap((side) => nodes.find(({ x }) => x === side) ?? []);
+    const captionWidth = CHARACTER_WIDTH * Math.max(0, ...outermost.map((node) => captionOf(node).length));
+    const width = Math.min(this.room.width, Math.max(this.width / 2, this.width - captionWidth));
+    const scale = Math.min(1.4, width / (right - left + 1), this.room.height / (bottom - top + 1));
     const view = zoomIdentity
       .translate(this.width / 2, this.height / 2)
       .scale(scale)

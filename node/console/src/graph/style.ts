@@ -1,6 +1,8 @@
 // Colours and captions, by label.
 
 import { computed } from "@preact/signals";
+import { database } from "../database";
+import { databases } from "../databases/list";
 import { metLabels, type Style, styles } from "../preferences";
 import { labels as knownLabels } from "../schema/names";
 import { shortened } from "../text";
@@ -23,11 +25,20 @@ const PALETTE = [
 export const NEUTRAL = "#8b94a3";
 /** Hues that are so many degrees apart never repeat. */
 const GOLDEN_ANGLE = 137.508;
-const LIKELY_CAPTIONS = [/^name$/i, /^title$/i, /name$/i, /^(label|id)$/i];
+const LIKELY_CAPTIONS = [/^name$/i, /^title$/i, /name$/i, /^(label|caption)$/i, /^id$/i, /^(type|kind|category)$/i];
+/** A hash or a UUID, which tells a reader nothing. */
+const OPAQUE = /^(?=.*[a-f])[\da-f-]{16,}$/i;
 const KEPT_LABELS = 500;
+const KEPT_DATABASES = 50;
 
-/** Labels take the colours in the order in which this browser has met them. */
-const met = new Map(metLabels.peek().map((label, position) => [label, position]));
+/** The labels of each database take the colours in the order in which this browser has met them. */
+const met = new Map(
+  metLabels.peek().map(([name, labels]) => [name, new Map(labels.map((label, position) => [label, position]))]),
+);
+/** The key of the current database in `met`. It is empty for the home database, however that was chosen. */
+const paletteKey = computed(() =>
+  databases.value.some(({ name, home }) => home && name === database.value) ? "" : database.value,
+);
 
 /** The number of nodes in the database that have each label. */
 export const labelSizes = computed(() => new Map(knownLabels.value.map(({ name, count }) => [name, count])));
@@ -41,15 +52,27 @@ export function mainLabel({ labels }: GraphNode): string | undefined {
 
 export function colourOf(label: string | undefined): string {
   if (label === undefined) return NEUTRAL;
-  if (!met.has(label)) {
-    met.set(label, met.size);
-    if (met.size <= KEPT_LABELS) queueMicrotask(() => (metLabels.value = [...met.keys()]));
+  const positions = met.get(paletteKey.value) ?? new Map<string, number>();
+  if (!positions.has(label)) {
+    met.set(paletteKey.value, positions.set(label, positions.size));
+    if (positions.size <= KEPT_LABELS) queueMicrotask(storeLabels);
   }
-  return chosen(label)?.colour ?? PALETTE[met.get(label)! % PALETTE.length];
+  return chosen(label)?.colour ?? categoryColour(positions.get(label)!);
 }
 
+function storeLabels() {
+  metLabels.value = [...met]
+    .slice(-KEPT_DATABASES)
+    .map(([name, positions]) => [name, [...positions.keys()].slice(0, KEPT_LABELS)]);
+}
+
+/** Returns a colour as `#rrggbb`. Those beyond the palette are darker or lighter than it, so that they differ from it. */
 export function categoryColour(position: number): string {
-  return PALETTE[position] ?? `hsl(${(position * GOLDEN_ANGLE) % 360} 55% 55%)`;
+  if (position < PALETTE.length) return PALETTE[position];
+  const brightness = position % 2 === 0 ? 100 : 190;
+  const channel = (shift: number) =>
+    Math.round(brightness + 60 * Math.cos(((position * GOLDEN_ANGLE - shift) * Math.PI) / 180));
+  return `#${[0, 120, 240].map((shift) => channel(shift).toString(16).padStart(2, "0")).join("")}`;
 }
 
 export function chosen(label: string | undefined): Style | undefined {
@@ -66,6 +89,9 @@ export function captionOf(node: GraphNode): string {
   const label = mainLabel(node);
   const keys = Object.keys(properties);
   const likely = LIKELY_CAPTIONS.flatMap((pattern) => keys.filter((key) => pattern.test(key)));
-  const key = [chosen(label)?.caption ?? "", ...likely, ...keys].find((key) => Object.hasOwn(properties, key));
+  const readable = [...likely, ...keys].find((key) => !OPAQUE.test(text(properties[key])));
+  const key = [chosen(label)?.caption, readable, ...likely, ...keys].find(
+    (key) => key !== undefined && Object.hasOwn(properties, key),
+  );
   return shortened(caption ?? (key === undefined ? (label ?? "") : text(properties[key])), 28);
 }

@@ -70,12 +70,14 @@ export function GraphView({ graph, open }: Props) {
   return (
     <div class="graph">
       <div class="stage">
-        <canvas
-          ref={canvas}
-          tabIndex={0}
-          role="application"
-          aria-label="Graph. Arrow keys select a node, Enter opens its neighbours, Delete hides it, plus and minus zoom, 0 shows all."
-        />
+        <div class="drawing">
+          <canvas
+            ref={canvas}
+            tabIndex={0}
+            role="application"
+            aria-label="Graph. Arrow keys select a node, Enter opens its neighbours, Delete hides it, plus and minus zoom, 0 shows all."
+          />
+        </div>
         <div class="foot">
           <span role="status">
             {open && `${size}. ${said.value || "A double click opens the neighbours of a node."}`}

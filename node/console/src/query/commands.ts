@@ -1,10 +1,11 @@
 // The commands that begin with a colon. Those of Neo4j Browser and of the shell that the console lacks say what to do
 // instead. They end a script, because what follows may rely on them, as on `:begin`.
 
-import { connect, database, records, run } from "../database";
-import { readNames } from "../schema/names";
+import { records } from "../database";
+import { chooseDatabase } from "../databases/list";
 import { quoted, shortened } from "../text";
 import { literal } from "../values";
+import { findNodes } from "./find";
 import { type Frame, frames, type Outcome } from "./frames";
 import { asOf, chooseMoment } from "./moment";
 import { assign, parameters, Refusal } from "./parameters";
@@ -17,6 +18,7 @@ const HELP: [string, string][] = [
   [":asof TIME", "reads the graph as of a time or a bookmark, in all later statements"],
   [":asof now", "reads the present again"],
   [":use NAME", "runs all later statements in that database"],
+  [":find TEXT", "finds nodes that have the text in a property"],
   [":clear", "closes all results"],
   [":schema, :sysinfo", "opens the schema, or the cluster"],
   [":play", "offers a sample graph, if the database is empty"],
@@ -53,6 +55,8 @@ export async function runCommand(line: string, frame: Frame, cancel: AbortSignal
         kind: "note",
         message: `Statements read ${asOf.value ? `the graph as of ${asOf.value}` : "the present"}.`,
       };
+    case ":find":
+      return findNodes(argument, cancel);
     case ":help":
     case ":?":
       return { kind: "note", message: "Statements end with a semicolon, and commands with their line.", entries: HELP };
@@ -96,9 +100,7 @@ async function play(): Promise<Outcome> {
 async function use(name: string, cancel: AbortSignal): Promise<Outcome> {
   if (name === "system")
     throw new Refusal("The database system has no graph. Commands about users, roles and databases run in any other.");
-  await connect();
-  const { rows } = await run("CALL db.info() YIELD name", {}, { cancel, inDatabase: name });
-  database.value = name;
-  readNames().catch(() => {});
-  return { kind: "note", message: `Statements run in the database ${String(rows[0][0])}.` };
+  const [info] = await records<{ name: string }>("CALL db.info() YIELD name", {}, { cancel, inDatabase: name });
+  chooseDatabase(name);
+  return { kind: "note", message: `Statements run in the database ${info.name}.` };
 }

@@ -10,7 +10,7 @@ const KEPT_BYTES = 50_000_000;
 
 export type Outcome =
   | { kind: "running"; cancel: () => void }
-  | { kind: "done"; result: Result; milliseconds: number; notifications: Notification[] }
+  | { kind: "done"; result: Result; milliseconds: number; notifications: Notification[]; remark?: string }
   | { kind: "failed"; title: string; message: string }
   /** The answer of a command. Each entry is a piece of code and what it stands for. */
   | { kind: "note"; message: string; entries?: [string, string][] }

@@ -58,11 +58,11 @@ function Rows({ result, asJson }: { result: Result; asJson: boolean }) {
   );
 }
 
-function summaryOf({ columns, rows, summary }: Result, milliseconds: number): string {
+function summaryOf({ columns, rows, summary }: Result, milliseconds: number, isCutOff: boolean): string {
   const parts =
     columns.length === 0
       ? []
-      : [summary ? counted(rows.length, "row") : `the first ${grouped(MAX_ROWS)} rows; there are more`];
+      : [!isCutOff ? counted(rows.length, "row") : `the first ${grouped(MAX_ROWS)} rows; there are more`];
   for (const [name, count] of Object.entries(summary?.counters.updates() ?? {})) {
     const [things, verb] = name.split(/(?=[A-Z])/);
     const one = things.replace(/ies$/, "y").replace(/(?<=x)es$|s$/, "");
@@ -71,7 +71,14 @@ function summaryOf({ columns, rows, summary }: Result, milliseconds: number): st
   return [...parts, `${grouped(Math.ceil(milliseconds))} ms`].join(", ");
 }
 
-export function ResultView({ result, milliseconds }: { result: Result; milliseconds: number }) {
+interface Props {
+  result: Result;
+  milliseconds: number;
+  /** Says how complete the result of a search is. */
+  remark?: string;
+}
+
+export function ResultView({ result, milliseconds, remark }: Props) {
   const { columns, rows } = result;
   const plan = result.summary?.profile || result.summary?.plan;
   const graph = useMemo(() => addResult(new Graph(), rows), [result]);
@@ -100,7 +107,7 @@ export function ResultView({ result, milliseconds }: { result: Result; milliseco
           ))}
         </div>
         <span class="summary" role="status">
-          {summaryOf(result, milliseconds)} {copied.value}
+          {summaryOf(result, milliseconds, !result.summary && !remark)} {copied.value}
         </span>
         {columns.length > 0 && (
           <span>
@@ -112,6 +119,7 @@ export function ResultView({ result, milliseconds }: { result: Result; milliseco
           </span>
         )}
       </div>
+      {remark && <p class="remark quiet">{remark}</p>}
       {tab.value === "Graph" && !graph.isFull && <GraphView graph={graph} open={openNeighbours} />}
       {tab.value === "Graph" && graph.isFull && (
         <div class="empty">

@@ -114,6 +114,7 @@ function failure(error: unknown, isCancelled: boolean, { sent, committed }: Prog
       "The statement was interrupted. It has changed nothing, unless it was committing already.",
     );
   if (error instanceof Refusal) return failed("Not run", messageOf(error));
+  if (!sent && /Timed?Out|Forbidden|DatabaseNotFound/.test(code)) return failed(code, messageOf(error));
   if (!sent) return failed(code.startsWith("Neo.") ? "The parameters are wrong" : "Not connected", messageOf(error));
   if (code.startsWith("Neo.")) return failed(code, messageOf(error));
   return failed(

@@ -4,7 +4,8 @@ import { colourOf } from "../graph/style";
 import { history, saved, wantsExamples } from "../preferences";
 import { labels, propertyKeys, types } from "../schema/names";
 import { grouped, quoted, shortened } from "../text";
-import { editor, show } from "./runner";
+import { addFrame } from "./frames";
+import { editor, runFrame, running, show } from "./runner";
 import { examples } from "./sample";
 
 const SHOWN_NAMES = 200;
@@ -34,9 +35,23 @@ function Examples() {
   );
 }
 
+function Find() {
+  const find = (event: Event) => {
+    event.preventDefault();
+    const text = new FormData(event.currentTarget as HTMLFormElement).get("text");
+    if (!running.value) runFrame(addFrame(`:find ${JSON.stringify(text)}`));
+  };
+  return (
+    <form role="search" onSubmit={find}>
+      <input type="search" name="text" required aria-label="Find a node" placeholder="Find a node by text" />
+    </form>
+  );
+}
+
 export function Sidebar() {
   return (
     <aside>
+      <Find />
       <h2>Labels</h2>
       <div class="chips">
         {labels.value.slice(0, SHOWN_NAMES).map(({ name, count }) => (

@@ -46,7 +46,7 @@ function Outcome({ frame }: { frame: Frame }) {
     case "done":
       return (
         <>
-          <ResultView key={now} result={now.result} milliseconds={now.milliseconds} />
+          <ResultView key={now} result={now.result} milliseconds={now.milliseconds} remark={now.remark} />
           <Notifications all={now.notifications} />
         </>
       );

@@ -8,7 +8,8 @@ import { GraphView } from "../graph/view";
 import { grouped, messageOf, printable } from "../text";
 import { labels, readNames, SAMPLE, sampled, types } from "./names";
 
-interface Rule {
+export interface Rule {
+  entityType: string;
   name: string;
   type: string;
   labelsOrTypes: string[];
@@ -41,7 +42,7 @@ function picture(): Graph {
   return graph;
 }
 
-function State({ rule }: { rule: Rule }) {
+export function State({ rule }: { rule: Rule }) {
   if (rule.state === "FAILED") return <span class="bad">failed: {printable(rule.failureMessage ?? "")}</span>;
   if (rule.state !== "POPULATING") return <span class="good">online</span>;
   return (

@@ -2,27 +2,29 @@
 
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
-import { poll, records } from "../database";
-import { grouped, messageOf, printable } from "../text";
+import { OWN_PREFIX, poll, records } from "../database";
+import { type Column, Table } from "../table";
+import { messageOf, printable } from "../text";
 
 const SHOWN = 50;
-/** The page leaves out its own statements by this comment and by the name of the procedure. */
-const OWN = "/* console */";
-const RUNNING = `${OWN} SHOW TRANSACTIONS YIELD transactionId, username, status, currentQuery, currentQueryElapsedTime
+/** The number of rows that are read for sorting and filtering. */
+const MAX_ROWS = 1_000;
+const RUNNING = `SHOW TRANSACTIONS YIELD database, transactionId, username, status, currentQuery, currentQueryElapsedTime
   WHERE NOT currentQuery STARTS WITH $own
-  RETURN transactionId, username, status, currentQuery, currentQueryElapsedTime.milliseconds AS elapsedMs
-  ORDER BY elapsedMs DESC LIMIT ${SHOWN}`;
-const TOTALS = `${OWN} CALL kotoba.statementStatistics()
+  RETURN database, transactionId, username, status, currentQuery, currentQueryElapsedTime.milliseconds AS elapsedMs
+  ORDER BY elapsedMs DESC LIMIT ${MAX_ROWS}`;
+const TOTALS = `CALL kotoba.statementStatistics()
   YIELD statement, calls, totalMs, longestMs, rows, reads, retries, isComplete
-  WHERE NOT statement STARTS WITH 'CALL kotoba.stat' AND NOT statement STARTS WITH 'SHOW TRANSACTIONS'
-  RETURN * ORDER BY totalMs DESC LIMIT ${SHOWN}`;
+  WHERE NOT statement STARTS WITH $own
+  RETURN * ORDER BY totalMs DESC LIMIT ${MAX_ROWS}`;
 
-interface Running {
+interface Transaction {
+  database: string;
   transactionId: string;
   username: string;
   status: string;
   currentQuery: string;
-  elapsedMs: bigint;
+  elapsedMs: bigint | null;
 }
 
 interface Totals {
@@ -36,89 +38,104 @@ interface Totals {
   isComplete: boolean;
 }
 
-function milliseconds(time: number): string {
-  return time.toLocaleString("en", { maximumFractionDigits: time < 100 ? 2 : 0 });
-}
-
-function Table({ columns, rows }: { columns: string[]; rows: string[][] }) {
-  return (
-    <table>
-      <tr>
-        {columns.map((name) => (
-          <th>{name}</th>
-        ))}
-      </tr>
-      {rows.map(([statement, ...cells]) => (
-        <tr>
-          <td>
-            <pre>{printable(statement)}</pre>
-          </td>
-          {cells.map((cell) => (
-            <td>{printable(cell)}</td>
-          ))}
-        </tr>
-      ))}
-    </table>
-  );
-}
-
-function RunningStatements({ running }: { running: Running[] }) {
-  const rows = running.map((one) => [
-    one.currentQuery,
-    grouped(one.elapsedMs),
-    one.status,
-    one.username,
-    one.transactionId,
-  ]);
+function Running({ running }: { running: Transaction[] }) {
+  const answer = useSignal("");
+  const terminate = async (id: string) => {
+    try {
+      const [{ message }] = await records<{ message: string }>(
+        "TERMINATE TRANSACTIONS $id",
+        { id },
+        { inDatabase: "system" },
+      );
+      answer.value = printable(`${id}: ${message}`);
+    } catch (cause) {
+      answer.value = messageOf(cause);
+    }
+  };
+  const columns: Column<Transaction>[] = [
+    statementColumn((one) => one.currentQuery),
+    { name: "Database", value: (one) => one.database },
+    { name: "Time, ms", value: (one) => one.elapsedMs ?? 0 },
+    { name: "Status", value: (one) => one.status },
+    { name: "User", value: (one) => one.username },
+    {
+      name: "Transaction",
+      value: (one) => one.transactionId,
+      cell: ({ transactionId }) => (
+        <>
+          {printable(transactionId)} <button onClick={() => terminate(transactionId)}>Terminate</button>
+        </>
+      ),
+    },
+  ];
   return (
     <section aria-label="Running" tabIndex={0}>
       <h2>Running</h2>
-      {rows.length === 0 ? (
-        <p class="quiet">No transaction is open.</p>
+      {running.length === 0 ? (
+        <p class="quiet">No open transaction matches.</p>
       ) : (
-        <Table columns={["Statement", "Time, ms", "Status", "User", "Transaction"]} rows={rows} />
+        <Table columns={columns} rows={running} keyOf={(one) => one.transactionId} limit={SHOWN} />
       )}
+      {answer.value && <p role="status">{answer.value}</p>}
     </section>
   );
 }
 
+function statementColumn<Row>(textOf: (row: Row) => string): Column<Row> {
+  return { name: "Statement", value: textOf, cell: (row) => <pre>{printable(textOf(row))}</pre> };
+}
+
 function Statistics({ totals, error }: { totals: Totals[]; error: string }) {
-  const rows = totals.map((one) => [
-    one.statement,
-    grouped(one.calls),
-    milliseconds(one.totalMs),
-    milliseconds(one.totalMs / Math.max(Number(one.calls), 1)),
-    milliseconds(one.longestMs),
-    ...[one.rows, one.reads, one.retries].map(grouped),
-  ]);
-  const columns = ["Statement", "Calls", "Total, ms", "Mean, ms", "Longest, ms", "Rows", "Reads", "Retries"];
+  const columns: Column<Totals>[] = [
+    statementColumn((one) => one.statement),
+    { name: "Calls", value: (one) => one.calls },
+    { name: "Total, ms", value: (one) => one.totalMs },
+    { name: "Mean, ms", value: (one) => one.totalMs / Math.max(Number(one.calls), 1) },
+    { name: "Longest, ms", value: (one) => one.longestMs },
+    { name: "Rows", value: (one) => one.rows },
+    { name: "Reads", value: (one) => one.reads },
+    { name: "Retries", value: (one) => one.retries },
+  ];
   return (
     <section aria-label="Statistics" tabIndex={0}>
-      <h2>Statistics</h2>
+      <h2>
+        Statistics <small>of all databases together</small>
+      </h2>
       {totals.some((one) => !one.isComplete) && (
         <p class="warn">A member has not answered, so its calls are missing.</p>
       )}
-      {error ? <pre class="error">{error}</pre> : <Table columns={columns} rows={rows} />}
+      {error ? <pre class="error">{error}</pre> : <Table columns={columns} rows={totals} limit={SHOWN} />}
     </section>
   );
 }
 
 export function StatementsView() {
-  const [running, totals, error] = [useSignal<Running[]>([]), useSignal<Totals[]>([]), useSignal("")];
+  const running = useSignal<Transaction[]>([]);
+  const totals = useSignal<Totals[]>([]);
+  const error = useSignal("");
+  const filter = useSignal("");
   const refresh = async () => {
-    running.value = await records<Running>(RUNNING, { own: OWN });
+    const parameters = { own: OWN_PREFIX };
     try {
-      totals.value = await records<Totals>(TOTALS);
+      running.value = await records<Transaction>(RUNNING, parameters, { inDatabase: "system" });
+      totals.value = await records<Totals>(TOTALS, parameters, { inDatabase: "system" });
       error.value = "";
     } catch (cause) {
       error.value = messageOf(cause);
     }
   };
   useEffect(() => poll(refresh, 2_000), []);
+  const matches = (...texts: string[]) => texts.some((text) => text.toLowerCase().includes(filter.value.toLowerCase()));
   return (
     <main class="page">
-      <RunningStatements running={running.value} />
-      <Statistics totals={totals.value} error={error.value} />
+      <input
+        type="search"
+        aria-label="Filter"
+        placeholder="Filter by text, database or user"
+        onInput={(event) => (filter.value = event.currentTarget.value)}
+      />
+      <Running running={running.value.filter((one) => matches(one.currentQuery, one.database, one.username))} />
+      <Statistics totals={totals.value.filter((one) => matches(one.statement))} error={error.value} />
     </main>
   );
 }

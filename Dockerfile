@@ -1,7 +1,8 @@
-# This file builds two images. Each holds one static program and nothing else.
+# This file builds three images. Those of the database and the operator hold one static program and nothing else.
 #
 #   docker build -t kotoba:dev .
 #   docker build -t kotoba-operator:dev --target operator .
+#   docker build -t kotoba-standalone:dev --target standalone .
 #
 # `--build-arg KOTOBA_PROFILE=quick` builds a slower database in a fraction of the time.
 # kind-test/cluster/build-image.sh needs no base image, because it replaces the stage `build` with a folder of programs.
@@ -12,6 +13,7 @@ ARG KOTOBA_PROFILE=release
 WORKDIR /source
 COPY . .
 RUN ./scripts/build-release.sh /
+RUN apt-get update && ./scripts/container-files.sh /kotoba /standalone
 
 FROM scratch AS operator
 COPY --from=build /kotoba-operator /kotoba-operator
@@ -19,6 +21,15 @@ USER 65532:65532
 EXPOSE 8080
 ENTRYPOINT ["/kotoba-operator"]
 CMD ["run"]
+
+# This image replaces Neo4j's. It runs as root by default, because Docker creates a missing folder of a bind mount for root.
+FROM scratch AS standalone
+COPY --from=build /standalone/ /
+ENV PATH=/bin
+VOLUME /data
+EXPOSE 7474 7687
+ENTRYPOINT ["/bin/kotoba"]
+CMD ["container"]
 
 # The last stage is the default target.
 FROM scratch AS node

@@ -21,6 +21,7 @@ check_scripts() {
   # Add new Python programs to this list, but not their tests.
   run_tool mypy 1 --strict --cache-dir=/dev/null bench/workload scripts/book.py
   run_tool mypy 1 --strict --cache-dir=/dev/null --ignore-missing-imports bench/src/algorithms bench/src/applications node/tests/drivers/writers
+  run_tool mypy 1 --strict --cache-dir=/dev/null --ignore-missing-imports --allow-untyped-decorators node/packages/python
   MYPYPATH=bench/src/workload run_tool mypy 1 --strict --cache-dir=/dev/null --ignore-missing-imports bench/src/analytics
   MYPYPATH=node/tests/histories run_tool mypy 1 --strict --cache-dir=/dev/null --ignore-missing-imports node/tests/endurance/endurance.py
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Writes what people install into dist/: static binaries, image archives, the chart, the CRD, a sample, a manifest for krew, and checksums.
-# The names have no version, so that the address of the latest release stays the same.
+# Writes what people install into dist/: static binaries, image archives, a wheel, npm packages, the chart, the CRD, a sample,
+# a manifest for krew, and checksums. Only the name of a wheel has a version, so that the address of the latest release stays the same.
 #
 # It works in two stages, and `release.sh STAGE` runs one alone:
 #   build     writes the programs and images for the architecture of this machine into an empty dist/
@@ -43,6 +43,12 @@ pack_programs() {
 # pack_image TARGET NAME ARCHITECTURE
 pack_image() {
   archive_image "$prefix/$2:$version" Dockerfile . "dist/$2-image-$3.tar" --build-context "build=$PWD/bin" --target "$1"
+}
+
+has_package_tools() {
+  command -v npm >/dev/null && python3 -m pip --version >/dev/null 2>&1 && return
+  say "the wheel and the npm packages are left out, because they need Python with pip, and Node.js with npm"
+  return 1
 }
 
 architectures() {
@@ -103,6 +109,14 @@ build() {
   pack_programs "$architecture"
   pack_image node kotoba "$architecture"
   pack_image operator kotoba-operator "$architecture"
+  rm -rf bin/standalone
+  if command -v apt-get >/dev/null; then
+    scripts/container-files.sh bin/kotoba bin/standalone
+    pack_image standalone kotoba-standalone "$architecture"
+  else
+    say "the image kotoba-standalone is left out, because it is built from the packages of Debian or Ubuntu"
+  fi
+  if has_package_tools; then scripts/packages.sh platform bin/kotoba dist; fi
 }
 
 combine() {
@@ -110,7 +124,9 @@ combine() {
   if [[ $registry ]]; then
     push_images kotoba
     push_images kotoba-operator
+    if compgen -G 'dist/kotoba-standalone-image-*.tar' >/dev/null; then push_images kotoba-standalone; fi
   fi
+  if has_package_tools; then scripts/packages.sh npm dist; fi
   pack_chart
   # The chart has the name of the operator's image, so it needs a path of its own.
   [[ -z $registry ]] || "$helm" push dist/kotoba-operator.tgz "oci://$registry/charts"

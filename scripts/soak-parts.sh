@@ -48,6 +48,10 @@ part_regions() {
   node/tests/histories/run.sh bin/kotoba --folder "$folder" --only regions --clusters 2 --clients 20
 }
 
+part_image() {
+  node/packages/tests/image.sh bin/kotoba
+}
+
 part_programs() {
   node/tests/programs/run.sh bin/kotoba
 }

@@ -12,7 +12,7 @@ cd "$(dirname "$0")/.."
 ordinary_stages=(
   "kubernetes | simulation model raft fuzz"
   "histories regions"
-  "programs migration | oracle conformance faults"
+  "programs migration image | oracle conformance faults"
   "outages bombs large-transactions growth backups neighbours"
 )
 release_stages=(

@@ -39,6 +39,7 @@ case ${1:-} in
     phase tests run_suites "$of_integration"
     phase examples in_profile test-all --quiet --doc
     phase console scripts/console.sh test
+    phase packages node/packages/tests/run.sh "$KOTOBA_BINARY"
     ;;
   e2e)
     phase binaries scripts/build.sh kotoba kotoba-operator kubectl-kotoba kind-test

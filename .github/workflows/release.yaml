@@ -1,5 +1,5 @@
 # A tag vVERSION tests, builds and publishes a release for amd64 and arm64. The repository needs the variable REGISTRY
-# (HOST/PATH), and the secrets REGISTRY_USER and REGISTRY_PASSWORD.
+# (HOST/PATH), and the secrets REGISTRY_USER, REGISTRY_PASSWORD, PYPI_TOKEN and NPM_TOKEN.
 name: release
 on:
   push:
@@ -22,7 +22,8 @@ jobs:
         run: |
           : "${KOTOBA_REGISTRY:?set the variable REGISTRY of the repository}"
           rustup toolchain install
-          command -v buildah || { sudo apt-get update && sudo apt-get install --yes buildah; }
+          sudo apt-get update
+          command -v buildah || sudo apt-get install --yes buildah
       # The runner lacks the outside test data. Without the variable CI, the tests that need it are listed as skipped.
       - run: env -u CI make test
       - run: scripts/release.sh build
@@ -31,6 +32,8 @@ jobs:
           for program in kotoba kotoba-operator kubectl-kotoba; do
             "bin/$program" --version
           done
+      - name: Test the wheel and the npm package on this architecture
+        run: node/packages/tests/run.sh bin/kotoba
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.runner }}
@@ -60,3 +63,18 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: gh release create "$KOTOBA_TAG" --verify-tag --generate-notes dist/*
+      - name: Publish the wheels
+        env:
+          TWINE_USERNAME: __token__
+          TWINE_PASSWORD: ${{ secrets.PYPI_TOKEN }}
+        run: pipx run twine upload --non-interactive dist/*.whl
+      # The packages with the programs come first, because kotobadb depends on them.
+      - name: Publish the npm packages
+        env:
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+        run: |
+          registry=$(npm config get registry)
+          npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
+          for archive in dist/kotobadb-linux-*.tgz dist/kotobadb.tgz; do
+            npm publish "./$archive"
+          done

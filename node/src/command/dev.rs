@@ -7,6 +7,7 @@ use clap::Args;
 use kotoba_cli::CliError;
 
 use crate::config::{ImportSettings, ListenSettings, QuerySettings};
+use crate::dev::DevCluster;
 use crate::listen::ListenError;
 
 /// Enough to see zones, moves and failures; more members in one process only share its CPU.
@@ -37,6 +38,15 @@ pub struct DevArgs {
     /// Keep the data in ~/.local/share/kotoba/dev
     #[arg(long, conflicts_with = "data_dir")]
     pub keep: bool,
+    /// Require a login as the user neo4j, with a password that is generated at each start and printed
+    #[arg(long)]
+    pub generate_password: bool,
+    /// Stop when the standard input is closed, so that the cluster does not outlive the program that has started it
+    #[arg(long)]
+    pub stop_with_stdin: bool,
+    /// Print the addresses as one line of JSON when the cluster is ready, and nothing else
+    #[arg(long)]
+    pub ready_json: bool,
     #[command(flatten)]
     pub import: ImportSettings,
     #[command(flatten)]
@@ -66,20 +76,24 @@ pub(super) async fn run(args: DevArgs) -> Result<(), CliError> {
         .map_err(|problem| CliError::Usage(format!("--address {problem}")))?;
     let home = |name| std::env::var_os(name).map(PathBuf::from);
     let kept = args.kept_data_dir(home("XDG_DATA_HOME").as_deref(), home("HOME").as_deref())?;
-    crate::dev::run(
-        args.members,
-        args.address,
-        args.allowed_origins,
-        args.import,
-        args.queries,
-        kept,
-    )
-    .await
-    .map_err(|error| match error.downcast::<ListenError>() {
-        Ok(taken) => taken.chosen_by("address").into(),
-        Err(other) => other,
-    })
-    .map_err(|error| CliError::Refused(format!("{error:#}")))
+    let cluster = DevCluster {
+        members: args.members,
+        address: args.address,
+        allowed_origins: args.allowed_origins,
+        import: args.import,
+        queries: args.queries,
+        data_dir: kept,
+        generates_password: args.generate_password,
+        prints_json: args.ready_json,
+        stops_with_stdin: args.stop_with_stdin,
+    };
+    crate::dev::run(cluster)
+        .await
+        .map_err(|error| match error.downcast::<ListenError>() {
+            Ok(taken) => taken.chosen_by("address").into(),
+            Err(other) => other,
+        })
+        .map_err(|error| CliError::Refused(format!("{error:#}")))
 }
 
 #[cfg(test)]
@@ -95,6 +109,9 @@ mod tests {
             queries: Default::default(),
             data_dir: None,
             keep,
+            generate_password: false,
+            stop_with_stdin: false,
+            ready_json: false,
         }
     }
 

@@ -2,6 +2,7 @@
 
 mod completion;
 mod config;
+mod container;
 mod dev;
 mod host;
 mod logging;
@@ -46,6 +47,7 @@ Exit codes: 0 success, 1 refused or not found, 2 usage error, 3 cluster unreacha
 pub enum Command {
     Serve(Box<serve::ServeArgs>),
     Dev(Box<dev::DevArgs>),
+    Container(Box<container::ContainerArgs>),
     #[command(flatten)]
     Client(Box<kotoba_cli::Command>),
     Config(config::ConfigArgs),
@@ -72,6 +74,7 @@ impl Command {
         match self {
             Command::Serve(args) => serve::run(*args).await,
             Command::Dev(args) => dev::run(*args).await,
+            Command::Container(args) => container::run(*args).await,
             Command::Client(command) => command.run(client, &host::ThisProgram, output).await,
             Command::Config(args) => config::run(args, output),
             Command::Completion(args) => completion::run(args),
@@ -81,7 +84,7 @@ impl Command {
     /// The files of these commands hold the graph and the hashes of passwords, so no other account may read them.
     fn stores_the_graph(&self) -> bool {
         match self {
-            Command::Serve(_) | Command::Dev(_) => true,
+            Command::Serve(_) | Command::Dev(_) | Command::Container(_) => true,
             Command::Client(command) => matches!(**command, kotoba_cli::Command::Backup(_)),
             Command::Config(_) | Command::Completion(_) => false,
         }
@@ -89,7 +92,7 @@ impl Command {
 
     /// Starts the log of a command; a member's waits for its settings.
     pub fn start_logging(&self) {
-        if !matches!(self, Command::Serve(_)) {
+        if !matches!(self, Command::Serve(_) | Command::Container(_)) {
             logging::start_from_environment();
         }
     }

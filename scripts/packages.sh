@@ -1,0 +1,80 @@
+#!/usr/bin/env bash
+# Builds the packages that start a local database. It needs Python 3 with pip, and Node.js 20 with npm.
+#
+#   packages.sh platform PROGRAM FOLDER   writes the wheel and the npm package that hold this program for this machine's architecture
+#   packages.sh npm FOLDER                writes kotobadb.tgz, which depends on the npm packages of all architectures in the folder
+#
+# Only the architectures whose packages were built are offered.
+set -euo pipefail
+checkout=$(cd "$(dirname "$0")/.." && pwd)
+version=$(sed -n 's/^version = "\(.*\)"$/\1/p' "$checkout/Cargo.toml" | head -n 1)
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+# copy_sources NAME: copies one folder of node/packages to the working folder, and adds the licence.
+copy_sources() {
+  cp -r "$checkout/node/packages/$1" "$work/$1"
+  cp "$checkout/LICENSE" "$work/$1"
+}
+
+# pack_npm SOURCES ARCHIVE
+pack_npm() {
+  local packed
+  packed=$(cd "$1" && npm pack --silent)
+  mv "$1/$packed" "$2"
+}
+
+# build_wheel PROGRAM FOLDER
+build_wheel() {
+  copy_sources python
+  install -D -m 755 "$1" "$work/python/kotobadb/bin/kotoba"
+  KOTOBA_VERSION=$version python3 -m pip wheel --quiet --disable-pip-version-check --no-deps --wheel-dir "$2" "$work/python"
+}
+
+# build_npm_platform PROGRAM FOLDER
+build_npm_platform() {
+  local cpu name
+  cpu=$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
+  name=kotobadb-linux-$cpu
+  install -D -m 755 "$1" "$work/$name/kotoba"
+  cp "$checkout/LICENSE" "$work/$name"
+  cat >"$work/$name/package.json" <<JSON
+{
+  "name": "$name",
+  "version": "$version",
+  "description": "The program of the package kotobadb for Linux on $cpu",
+  "license": "MIT",
+  "os": ["linux"],
+  "cpu": ["$cpu"],
+  "preferUnplugged": true
+}
+JSON
+  pack_npm "$work/$name" "$2/$name.tgz"
+}
+
+# build_npm FOLDER
+build_npm() {
+  local archive fields=("version=$version")
+  for archive in "$1"/kotobadb-linux-*.tgz; do
+    [[ -e $archive ]] || { echo "$1 has no package with the program: run packages.sh platform first" >&2 && exit 1; }
+    fields+=("optionalDependencies.$(basename "$archive" .tgz)=$version")
+  done
+  copy_sources npm
+  (
+    cd "$work/npm"
+    npm ci --loglevel=error --no-audit --no-fund
+    node_modules/.bin/tsc
+    npm pkg delete devDependencies
+    npm pkg set "${fields[@]}"
+  )
+  pack_npm "$work/npm" "$1/kotobadb.tgz"
+}
+
+case ${1:-},$# in
+  platform,3)
+    build_wheel "$2" "$3"
+    build_npm_platform "$2" "$3"
+    ;;
+  npm,2) build_npm "$2" ;;
+  *) echo "usage: packages.sh platform PROGRAM FOLDER, or packages.sh npm FOLDER" >&2 && exit 2 ;;
+esac

@@ -1,6 +1,7 @@
 //! `kotoba load`, killed and run again: the graph is what one run without a break makes of the same files.
 
 mod initial;
+mod plain;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

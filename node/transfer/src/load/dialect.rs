@@ -31,6 +31,12 @@ pub(super) struct Dialect {
     /// Character that quotes fields, or `none` if no field is quoted; default '"'
     #[arg(long, value_name = "CHAR", value_parser = parse_quote)]
     pub quote: Option<Quote>,
+    /// Inside quotes, read \" as a quote and \\ as a backslash, as Spark writes them; spaces around fields are kept
+    #[arg(long)]
+    pub backslash_escapes: bool,
+    /// Make a property such as address.town of each entry of a struct in Parquet, or of an object in flat JSON Lines
+    #[arg(long)]
+    pub flatten: bool,
     /// Keep the spaces around unquoted fields, as neo4j-admin does
     #[arg(long)]
     pub keep_spaces: bool,
@@ -49,7 +55,8 @@ pub(super) struct Dialect {
     /// Text to treat as a missing value, like an empty field, such as NULL or N/A; repeatable
     #[arg(long = "null", value_name = "TEXT")]
     pub nulls: Vec<String>,
-    /// Type of the property that holds a node's id, unless the header or the mapping gives a type; default string
+    /// Type of the property that holds a node's id, unless the header or the mapping gives a type; by default string, but
+    /// int for an edge list or a plain table whose ids are all integers
     #[arg(long, value_name = "TYPE")]
     pub id_type: Option<ValueType>,
     /// Property that holds the ids of a GraphML file, or `none` to leave them out; default `id`, but `none` for APOC's
@@ -69,12 +76,15 @@ pub(super) struct Format {
     pub quote: Quote,
     /// True if the rows are read as [`super::spaces`] describes. Without quotes, spaces are kept anyway.
     pub keeps_spaces: bool,
+    pub has_backslash_escapes: bool,
 }
 
 impl From<Format> for rows::Format {
     fn from(format: Format) -> Self {
         let Format { delimiter, quote, .. } = format;
-        let style = if format.keeps_spaces {
+        let style = if format.has_backslash_escapes {
+            Style::Neo4j
+        } else if format.keeps_spaces {
             Style::Exact
         } else {
             Style::Spreadsheet
@@ -95,6 +105,7 @@ impl Default for Format {
             array_delimiter: ';',
             quote: Quote::Character(b'"'),
             keeps_spaces: false,
+            has_backslash_escapes: false,
         }
     }
 }
@@ -125,6 +136,8 @@ impl Dialect {
             id_type: None,
             id_property: None,
             json_lists: false,
+            backslash_escapes: false,
+            flatten: false,
         })
     }
 
@@ -142,6 +155,8 @@ impl Dialect {
             id_type: self.id_type.clone(),
             id_property: self.id_property.clone(),
             json_lists: self.json_lists,
+            backslash_escapes: self.backslash_escapes,
+            flatten: self.flatten,
         }
     }
 
@@ -167,7 +182,14 @@ impl Dialect {
             array_delimiter: self.array_delimiter.unwrap_or(';'),
             quote,
             keeps_spaces: self.keep_spaces && quote != Quote::None,
+            has_backslash_escapes: self.backslash_escapes,
         };
+        if self.backslash_escapes && quote == Quote::None {
+            return Err(LayoutError::Setting {
+                setting: "--backslash-escapes",
+                value: "of no use without quotes".to_owned(),
+            });
+        }
         Ok((format, passed_over))
     }
 }

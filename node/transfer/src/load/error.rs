@@ -100,8 +100,27 @@ pub enum LayoutError {
     #[error("no column is {role}; name it in the header (neo4j-admin style) or describe the file with --mapping")]
     Missing { role: &'static str },
     #[error(
-        "the header has neither :ID nor :START_ID; use --nodes, --relationships or --mapping to specify what the \
-         file holds"
+        "cannot tell which of the columns {present} are the ends of a relationship: name them with --start-column and \
+         --end-column, or use --edge-list for a file without a header"
+    )]
+    NoEnds { present: String },
+    #[error("column {0} is given two roles")]
+    TwoRoles(usize),
+    #[error("the file is {0}, which cannot be loaded: convert it to {1}")]
+    Unsupported(&'static str, &'static str),
+    #[error(
+        "a Parquet file has its own names of columns, and takes no header file: give the roles with --id-column, or with \
+         --start-column and --end-column"
+    )]
+    HeaderForParquet,
+    #[error(
+        "the file does not begin with the same header as {0}: if the parts have no header, put a header file first, as in \
+         --nodes header.csv,FOLDER"
+    )]
+    OtherHeader(String),
+    #[error(
+        "the header has neither :ID nor :START_ID; use --nodes, --relationships, --edge-list or --mapping to specify \
+         what the file holds"
     )]
     Unclear,
     #[error("a type is needed: add a column :TYPE, or use --relationships FILE=TYPE")]
@@ -127,6 +146,8 @@ pub enum LayoutError {
     BothKinds,
     #[error("the file is {0}, which holds a whole graph: load it by itself, as in kotoba load FILE")]
     WholeGraph(&'static str),
+    #[error("the file is a part of an export: load its whole folder, as in kotoba load FOLDER")]
+    PartOfExport,
     #[error("the file is {0}, to which the options for CSV do not apply: leave them out")]
     NotCsv(&'static str),
     #[error(
@@ -137,8 +158,8 @@ pub enum LayoutError {
     #[error("the file is XML, but not GraphML: export the graph as GraphML, CSV or Parquet")]
     OtherXml,
     #[error(
-        "the file is JSON, but not that of apoc.export.json: convert it to CSV or Parquet, or read it in a statement with \
-         apoc.load.json"
+        "the file is JSON, but not that of apoc.export.json: convert it to JSON Lines, CSV or Parquet, or read it in a \
+         statement with apoc.load.json"
     )]
     OtherJson,
     #[error("the file is a Cypher script: run it with kotoba query --file")]
@@ -223,9 +244,14 @@ pub enum RowError {
     Value { column: String, problem: String },
     #[error("the id is empty")]
     EmptyId,
+    #[error("column {0} holds an id that is neither a string nor an integer: convert the column to one of these")]
+    IdType(usize),
     #[error("id {id:?} occurs twice in id space {space:?}")]
     DuplicateId { space: String, id: String },
-    #[error("no node has id {id:?} in id space {space:?} (--existing finds the nodes of earlier loads)")]
+    #[error(
+        "no node has id {id:?} in id space {space:?} (--existing finds the nodes of earlier loads, and \
+         --create-missing-nodes creates it)"
+    )]
     UnknownNode { space: String, id: String },
     #[error("several nodes have id {id:?} in id space {space:?}")]
     SeveralNodes { space: String, id: String },
@@ -241,8 +267,8 @@ pub enum RowError {
     )]
     NotClosed(String),
     #[error(
-        "{0:?} follows a closing quote; write a quote inside a quoted field twice, or use --quote none if quotes \
-         are ordinary characters in this file"
+        "{0:?} follows a closing quote; write a quote inside a quoted field twice, or use --backslash-escapes if \
+         it is written as \\\", or --quote none if quotes are ordinary characters in this file"
     )]
     BehindQuote(String),
     #[error("the row has more than {0} bytes: is there a quote that is not closed?")]

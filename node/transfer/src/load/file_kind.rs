@@ -18,6 +18,10 @@ pub(super) enum FileKind {
     Csv,
     Parquet,
     ApocJson,
+    /// Each line is a flat JSON object.
+    JsonLines,
+    /// The JSON Lines of `kotoba export`.
+    Exported,
     /// This has the encoding that the file declares.
     GraphMl(Option<&'static Encoding>),
 }
@@ -35,8 +39,17 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
     static JSON: LazyLock<Regex> = LazyLock::new(|| pattern(r#"^\s*(\[\s*)?\{\s*"[^"]*"\s*:"#));
     static APOC: LazyLock<Regex> =
         LazyLock::new(|| pattern(r#""type"\s*:\s*"(node|relationship)"|^\s*\{\s*"nodes"\s*:\s*(\[\s*\]|\{\s*\})"#));
-    static CYPHER: LazyLock<Regex> =
-        LazyLock::new(|| pattern(r"^(:begin\s|BEGIN\r?\n|(CREATE|UNWIND|MERGE) [A-Z(\[].*[({])"));
+    static EXPORTED: LazyLock<Regex> =
+        LazyLock::new(|| pattern(r#"^\{"cid":"\w+","id":\d+,("labels":\[.*\],)?"properties":\{"#));
+    static JSON_LINE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\s*\{(?-u:[^\n])*(\}\s*\n|$)"));
+    static NODE_LINK: LazyLock<Regex> = LazyLock::new(|| pattern(r#""(nodes|links|edges)"\s*:\s*\[\s*\{"#));
+    static CYPHER: LazyLock<Regex> = LazyLock::new(|| {
+        pattern(
+            r"^(\s*//.*\n|\s*/\*(?s:.*?)\*/)*\s*(:begin\s|BEGIN\r?\n|(CREATE|UNWIND|MERGE) ([A-Z(\[].*[({]|\(\w*:))",
+        )
+    });
+    static GML: LazyLock<Regex> = LazyLock::new(|| pattern(r"^((Creator|Version|#).*\n|\s)*graph\s*\["));
+    static PAJEK: LazyLock<Regex> = LazyLock::new(|| pattern(r"^(%.*\n|\s)*\*(?i:vertices|network)\s"));
 
     let beginning = |reader: &mut dyn Read, bytes| -> io::Result<Vec<u8>> {
         let mut beginning = Vec::new();
@@ -46,6 +59,9 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
     let magic = beginning(&mut input.file()?, 8).map_err(|error| input.unreadable(error))?;
     if magic.starts_with(b"PAR1\x15") {
         return Ok(FileKind::Parquet);
+    }
+    if magic.starts_with(b"ARROW1\0") || magic.starts_with(b"FEA1\0") || magic.starts_with(b"\xff\xff\xff\xff") {
+        return Err(input.misunderstood(LayoutError::Unsupported("Arrow or Feather", "Parquet")));
     }
     // The dumps of Neo4j 4 are compressed archives without a mark of their own.
     let is_named_dump = input
@@ -72,8 +88,16 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
         ))
     } else if XML.is_match(&text) {
         refuse(LayoutError::OtherXml)
+    } else if EXPORTED.is_match(&text) {
+        Ok(FileKind::Exported)
     } else if JSON.is_match(&text) && APOC.is_match(&text) {
         Ok(FileKind::ApocJson)
+    } else if JSON.is_match(&text) && JSON_LINE.is_match(&text) && !NODE_LINK.is_match(&text) {
+        Ok(FileKind::JsonLines)
+    } else if GML.is_match(&text) {
+        refuse(LayoutError::Unsupported("GML", "GraphML"))
+    } else if PAJEK.is_match(&text) {
+        refuse(LayoutError::Unsupported("a network of Pajek", "GraphML"))
     } else if JSON.is_match(&text) {
         refuse(LayoutError::OtherJson)
     } else if CYPHER.is_match(&text) {

@@ -85,10 +85,24 @@ pub(super) fn of_folder(folder: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf>), L
     if !has_tables && all.iter().any(|path| is_partition(path) && has_parts(path)) {
         return Ok((vec![folder.to_owned()], Vec::new()));
     }
-    let is_table = |path: &PathBuf| if has_csv { is_csv(path) } else { is_parquet(path) };
+    if is_table_of_spark(folder) {
+        return Ok((vec![folder.to_owned()], Vec::new()));
+    }
+    let is_table = |path: &PathBuf| match (has_csv, has_tables) {
+        (true, _) => is_csv(path),
+        (false, true) => is_parquet(path),
+        (false, false) => is_json_lines(path) || is_table_of_spark(path),
+    };
     let is_input =
         |path: &PathBuf| is_table(path) || !name_of(path).is_some_and(|name| name.starts_with(PROGRESS_PREFIX));
     Ok(all.into_iter().filter(is_input).partition(is_table))
+}
+
+/// Returns whether a folder has the mark of a finished job, and text files that are all named as its parts.
+fn is_table_of_spark(folder: &Path) -> bool {
+    let is_part = |path: &PathBuf| name_of(path).is_some_and(|name| name.starts_with("part-"));
+    let has_only_parts = |parts: Parts| !parts.files.is_empty() && parts.files.iter().all(is_part);
+    folder.join("_SUCCESS").exists() && text_parts(folder).is_ok_and(has_only_parts)
 }
 
 /// The files of one table.
@@ -99,16 +113,33 @@ pub(super) struct Parts {
     pub skipped: Vec<PathBuf>,
 }
 
-/// Returns the Parquet files in a folder and in its partitions. Any other path stands for itself.
+/// Returns the Parquet files in a folder and in its partitions, or else its text files. Any other path stands for itself.
 pub(super) fn parts_of(path: &Path) -> Result<Parts, LoadError> {
     let mut parts = Parts::default();
     if path.is_dir() {
         add_parts(path, 0, &mut parts)?;
+        if parts.files.is_empty() {
+            parts = text_parts(path)?;
+        }
     }
     if parts.files.is_empty() {
         parts.files.push(path.to_owned());
     }
     Ok(parts)
+}
+
+/// Returns the CSV files of a folder, or else its JSON files. Spark writes an empty file for a part without rows.
+fn text_parts(folder: &Path) -> Result<Parts, LoadError> {
+    let is_empty = |path: &Path| fs::metadata(path).is_ok_and(|file| file.is_file() && file.len() == 0);
+    let mut all = listed(folder)?;
+    all.retain(|path| !is_empty(path) && (path.is_dir() || !is_bookkeeping(path)));
+    let has_csv = all.iter().any(|path| is_csv(path));
+    let is_part = |path: &PathBuf| match has_csv {
+        true => is_csv(path),
+        false => is_json_lines(path) || has_ending(path, &[".json"]),
+    };
+    let (files, skipped) = all.into_iter().partition(is_part);
+    Ok(Parts { files, skipped })
 }
 
 fn add_parts(folder: &Path, level: usize, parts: &mut Parts) -> Result<(), LoadError> {
@@ -132,7 +163,8 @@ fn add_parts(folder: &Path, level: usize, parts: &mut Parts) -> Result<(), LoadE
 
 /// Returns true for a folder that cannot be read too, so that the load reports the cause.
 fn has_parts(folder: &Path) -> bool {
-    !parts_of(folder).is_ok_and(|parts| parts.files == [folder])
+    let mut parts = Parts::default();
+    add_parts(folder, 0, &mut parts).is_err() || !parts.files.is_empty()
 }
 
 fn is_partition(path: &Path) -> bool {
@@ -145,12 +177,20 @@ fn is_bookkeeping(path: &Path) -> bool {
 }
 
 pub(super) fn is_csv(path: &Path) -> bool {
+    has_ending(path, &TABLES)
+}
+
+pub(super) fn is_json_lines(path: &Path) -> bool {
+    has_ending(path, &[".jsonl", ".ndjson"])
+}
+
+fn has_ending(path: &Path, endings: &[&str]) -> bool {
     let name = name_of(path).unwrap_or_default().to_ascii_lowercase();
     let plain = PACKED
         .iter()
         .find_map(|ending| name.strip_suffix(ending))
         .unwrap_or(&name);
-    !path.is_dir() && TABLES.iter().any(|ending| plain.ends_with(ending))
+    !path.is_dir() && endings.iter().any(|ending| plain.ends_with(ending))
 }
 
 fn is_parquet(path: &Path) -> bool {

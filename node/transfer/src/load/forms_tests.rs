@@ -399,7 +399,12 @@ async fn the_examples_of_the_manual_load() {
     }
     let manual = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/load.md");
     let manual = std::fs::read_to_string(manual).unwrap();
-    let named = [blocks(&manual, "csv "), blocks(&manual, "toml ")].concat();
+    let named = [
+        blocks(&manual, "csv "),
+        blocks(&manual, "toml "),
+        blocks(&manual, "text "),
+    ]
+    .concat();
     let mut loaded = Vec::new();
     for (_, commands) in blocks(&manual, "console") {
         for command in commands.lines() {
@@ -434,6 +439,9 @@ async fn the_examples_of_the_manual_load() {
     assert_eq!(
         loaded,
         [
+            "3 nodes, 2 relationships",
+            graph,
+            graph,
             graph,
             graph,
             graph,

@@ -83,7 +83,7 @@ fn is_of_nodes(header: &StringRecord, roles: &[Role]) -> Result<(), LayoutError>
 }
 
 /// Numbers and dates are values, and names of columns only behind others, as in `country,2010,2011`.
-fn is_value(text: &str) -> bool {
+pub(super) fn is_value(text: &str) -> bool {
     let types = [
         ValueType::Float,
         ValueType::Date,
@@ -147,6 +147,24 @@ pub(super) fn either(
         true => nodes(header, Vec::new(), array_delimiter, id_type).map(Layout::Nodes),
         false => Err(LayoutError::Unclear),
     }
+}
+
+/// Returns whether a column of a header has the role of an id or of an end.
+pub(super) fn has_ids(header: &StringRecord) -> bool {
+    header.iter().any(|column| match role(column) {
+        Ok(role) => {
+            matches!(role, Role::Id { .. } | Role::Start { .. } | Role::End { .. })
+                || column == "~id"
+                || column == "~from"
+        }
+        // An id with a wrong option is reported as such.
+        Err(_) => column.to_ascii_uppercase().contains(":ID"),
+    })
+}
+
+/// Returns whether a column can be read as a role or a property.
+pub(super) fn is_understood(column: &str) -> bool {
+    role(column).is_ok()
 }
 
 fn roles(header: &StringRecord) -> Result<Vec<Role>, LayoutError> {
@@ -221,6 +239,12 @@ fn role(column: &str) -> Result<Role, LayoutError> {
             .any(|end| cut_brackets(name, '(', ')').0.ends_with(end)) =>
         {
             role(name)?
+        }
+        _ if let Err(unknown) = kind.parse::<ValueType>()
+            && TaggedType::named(&format!("{kind}{{{options}}}")).is_none() =>
+        {
+            let advice = format!("if the colon is part of the name, write {column}:string");
+            return Err(column_error(column, &format!("{unknown}; {advice}")));
         }
         _ => property(name, column_type(column, &format!("{kind}{{{options}}}"))?),
     };

@@ -67,7 +67,7 @@ impl Index {
         self.next - 1
     }
 
-    fn get(&self, space: &str, id: &str) -> Option<Ordinal> {
+    pub(super) fn get(&self, space: &str, id: &str) -> Option<Ordinal> {
         let space = self.spaces.get(space)?;
         match number(id) {
             Some(number) => space.numbers.get(&number).copied(),
@@ -145,7 +145,7 @@ fn insert_new<K: Eq + std::hash::Hash>(map: &mut HashMap<K, Ordinal>, key: K, or
 }
 
 /// The number that prints exactly as `text`, so that "7" and "07" stay two ids.
-fn number(text: &str) -> Option<i64> {
+pub(super) fn number(text: &str) -> Option<i64> {
     let number: i64 = text.parse().ok()?;
     let plain = match text.strip_prefix('-') {
         Some(digits) => !digits.starts_with('0'),

@@ -21,6 +21,8 @@ pub(super) struct Input {
     pub bytes: u64,
     /// The columns that the names of its folders add, if it is a part of a Parquet table.
     pub partitions: Vec<Partition>,
+    /// True if the file was found in the folder of a table.
+    pub is_part: bool,
     /// Of a pipe, which can be read only once.
     copy: Option<Arc<TempPath>>,
 }
@@ -33,9 +35,17 @@ impl Input {
             path: path.to_owned(),
             source,
         };
+        if !path.exists() && path.to_string_lossy().contains("://") {
+            return Err(failed(io::Error::other(
+                "only local files are read: download the file, or pipe it into the load",
+            )));
+        }
         let metadata = fs::metadata(path).map_err(failed)?;
         if metadata.is_dir() {
-            return Err(failed(io::ErrorKind::IsADirectory.into()));
+            return Err(failed(io::Error::new(
+                io::ErrorKind::IsADirectory,
+                "it is a directory without Parquet, CSV or JSON Lines files",
+            )));
         }
         let (bytes, copy) = match metadata.is_file() {
             true => (metadata.len(), None),
@@ -48,6 +58,7 @@ impl Input {
             path: path.to_owned(),
             bytes,
             partitions: Vec::new(),
+            is_part: false,
             copy,
         })
     }

@@ -169,7 +169,7 @@ impl EdgeLayout {
         self.start.node(record, ids).is_ok() && self.end.node(record, ids).is_ok()
     }
 
-    fn edge_type(&self, record: &StringRecord) -> Result<String, RowError> {
+    pub(super) fn edge_type(&self, record: &StringRecord) -> Result<String, RowError> {
         let own = self
             .type_column
             .map(|index| &record[index])
@@ -213,7 +213,7 @@ impl Shared {
     }
 
     /// An empty field means that the entity does not have the property.
-    fn properties(&self, record: &StringRecord, notation: &Notation) -> Result<Properties, RowError> {
+    pub(super) fn properties(&self, record: &StringRecord, notation: &Notation) -> Result<Properties, RowError> {
         // A delimiter at the end of a line adds an empty field.
         let has_extra = record.iter().skip(self.width).any(|field| !field.is_empty());
         if has_extra || (record.len()..self.width).any(|index| self.unnamed.binary_search(&index).is_err()) {
@@ -391,7 +391,7 @@ mod tests {
             .unwrap_err();
         assert_eq!(
             error.to_string(),
-            r#"no node has id "c" in id space "Person" (--existing finds the nodes of earlier loads)"#
+            r#"no node has id "c" in id space "Person" (--existing finds the nodes of earlier loads, and --create-missing-nodes creates it)"#
         );
     }
 

@@ -9,12 +9,14 @@ mod batch;
 mod dialect;
 mod document;
 mod doubt;
+mod edge_list;
 mod error;
 mod existing;
 mod field;
 mod file_kind;
 mod files;
 pub mod fuzz;
+mod guess;
 mod header;
 mod ids;
 mod initial;
@@ -23,13 +25,17 @@ mod journal;
 mod layout;
 mod limits;
 mod mapping;
+mod maps;
+mod missing_nodes;
 mod parquet;
 mod partition;
 mod pipeline;
 mod plan;
+mod preview;
 mod progress;
 pub(super) mod read_back;
 mod reader;
+mod records;
 mod remarks;
 mod rows;
 mod sender;
@@ -51,12 +57,14 @@ use document::graphml::IdProperty;
 pub use error::LoadError;
 use existing::{Existing, Known};
 use futures::future::LocalBoxFuture;
+use guess::roles::Roles;
 use journal::Journal;
 use kotoba_proto::KotobaCluster;
 use kotoba_proto::cluster::MAX_OPERATIONS;
 use kotoba_proto::v1::GetNodes;
+use missing_nodes::MissingNodes;
 use pipeline::Pipeline;
-use plan::Plan;
+use plan::{Arguments, Plan};
 use progress::Progress;
 use reader::BadRows;
 use sink::{DryRun, Sink};
@@ -67,20 +75,22 @@ use kotoba_terminal::{CliError, ClientArgs};
 
 const CONCURRENCY: u16 = 32;
 
-/// Load nodes and relationships from CSV, Parquet or GraphML files, or from APOC's exports
+/// Load nodes and relationships from edge lists, from CSV, Parquet, JSON Lines or GraphML files, or from APOC's exports
 #[derive(Debug, Args)]
 #[command(after_help = "\
+The roles and types of plain columns, such as id,name and source,target,weight, are guessed; --preview shows them.
 A file with a neo4j-admin header describes its own columns:
   personId:ID(Person),name,born:int,langs:string[],:LABEL
   :START_ID(Person),:END_ID(Person),since:date,:TYPE
-Other files need a mapping, a TOML file that gives each file's label or type, its id spaces and its column types.
-See docs/load.md for both forms.
+A mapping is a TOML file that gives each file's label or type, its id spaces and its column types.
+See docs/load.md for all forms.
 
 If a load stops for any reason, run the same command again. The load resumes where it stopped, and creates nothing
 twice. It records its progress in ./kotoba-load-….progress, or in the file given with --progress, and deletes that file
 when it completes. Running a completed load again therefore creates all its rows a second time.
 
 Examples:
+  kotoba load --edge-list friends.txt=KNOWS --node-label Person
   kotoba load --nodes people.csv=Person --relationships knows.csv=KNOWS
   kotoba load --nodes people.csv=Person --dry-run      lists the rows that cannot be loaded
   kotoba load --nodes header.csv,part-*.csv.gz=Person
@@ -90,13 +100,29 @@ Examples:
   kotoba load --relationships likes.csv=LIKES --existing Person.personId
   kotoba load --mapping ldbc-mini.toml data/ -o json")]
 pub struct LoadArgs {
-    /// CSV or Parquet file of nodes, or a GraphML file, with labels to add to those in the file; repeatable. Several files
+    /// CSV, Parquet or JSON Lines file of nodes, or a GraphML file, with labels to add to those in the file; repeatable. Several files
     /// can share the header of the first, as in header.csv,part-*.csv
     #[arg(long, value_name = "FILE[=LABEL[:LABEL]]")]
     nodes: Vec<String>,
-    /// CSV or Parquet file of relationships, or a GraphML file, with the type for those that have none; repeatable
+    /// CSV, Parquet or JSON Lines file of relationships, or a GraphML file, with the type for those that have none; repeatable
     #[arg(long, value_name = "FILE[=TYPE]")]
     relationships: Vec<String>,
+    /// File with the ids of two nodes and an optional weight in each line, with the type of these relationships, by
+    /// default RELATED; the nodes are created too; repeatable
+    #[arg(long, value_name = "FILE[=TYPE]", conflicts_with_all = ["existing", "mapping"])]
+    edge_list: Vec<String>,
+    /// Create each node that a relationship names and no file of nodes holds, with its id as a property
+    #[arg(long, conflicts_with = "existing")]
+    create_missing_nodes: bool,
+    /// Label of the nodes that --edge-list and --create-missing-nodes create, and of plain tables that are given none;
+    /// by default, the label of the table of nodes, or else Node
+    #[arg(long, value_name = "LABEL[:LABEL]", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    node_label: Option<String>,
+    #[command(flatten)]
+    roles: Box<Roles>,
+    /// Show the role and the type of each column, and load nothing; this needs no cluster
+    #[arg(long, conflicts_with = "dry_run")]
+    preview: bool,
     /// Look up the start and end nodes of relationships in the graph, by this label and id property; repeatable
     #[arg(long, value_name = "[SPACE=]LABEL.PROPERTY")]
     existing: Vec<Existing>,
@@ -152,6 +178,9 @@ pub fn run<'a>(
 }
 
 async fn run_command(args: LoadArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
+    if args.preview {
+        return Ok(output.records(preview::records(&args.plan()?))?);
+    }
     if args.initial && !args.dry_run {
         return initial::run(&args, client, output).await;
     }
@@ -276,10 +305,28 @@ impl LoadArgs {
     }
 
     fn plan(&self) -> Result<Plan, CliError> {
-        let plan = match &self.mapping {
+        let mut plan = match &self.mapping {
             Some(mapping) => Plan::of_mapping(mapping, self.dir.as_deref(), &self.dialect)?,
-            None => Plan::of_headers(&self.nodes, &self.relationships, self.dir.as_deref(), &self.dialect)?,
+            None => Plan::of_arguments(&Arguments {
+                nodes: &self.nodes,
+                relationships: &self.relationships,
+                edge_lists: &self.edge_list,
+                dir: self.dir.as_deref(),
+                dialect: &self.dialect,
+                roles: &self.roles,
+                node_label: self.node_label.as_deref(),
+            })?,
         };
+        let sources = if self.create_missing_nodes {
+            &plan.edges
+        } else {
+            &plan.edge_lists
+        };
+        let (label, id_type) = (self.node_label.as_deref(), self.dialect.id_type.as_ref());
+        plan.missing_nodes = MissingNodes::of(&plan, sources.clone(), label, id_type)?;
+        if let Some(problem) = self.option_without_effect(&plan) {
+            return Err(CliError::Usage(problem.into()));
+        }
         if self.dialect.id_property.is_some() && !plan.has_graphml() {
             return Err(CliError::Usage(
                 "--id-property applies only to GraphML: in a table, name the id column, as in id:ID".into(),
@@ -294,10 +341,35 @@ impl LoadArgs {
         plan.notes.iter().for_each(note);
         match plan.is_empty() {
             true => Err(CliError::Usage(
-                "nothing to load: name files with --nodes and --relationships, or a folder that has .csv, .tsv or .parquet files"
+                "nothing to load: name files with --nodes, --relationships or --edge-list, or a folder that has .csv, .tsv, \
+                 .parquet or .jsonl files"
                     .into(),
             )),
             false => Ok(plan),
+        }
+    }
+
+    /// Returns the message about an option that applies to none of the files.
+    fn option_without_effect(&self, plan: &Plan) -> Option<&'static str> {
+        let creates_nodes = !plan.missing_nodes.sources.is_empty();
+        if self.create_missing_nodes && (!creates_nodes || !plan.edge_documents.is_empty()) {
+            Some("--create-missing-nodes applies only to tables of relationships")
+        } else if self.node_label.is_some() && !creates_nodes && !plan.used.node_label {
+            Some("--node-label applies to none of these files: give a label as in --nodes FILE=Label")
+        } else if self.roles.are_given_for_nodes() && !plan.used.node_roles {
+            Some("--id-column and --label-column apply only to tables of nodes without a column :ID")
+        } else if self.roles.are_given_for_edges() && !plan.used.edge_roles {
+            Some(
+                "--start-column, --end-column and --type-column apply only to tables of relationships without :START_ID",
+            )
+        } else if self.roles.guess_types && plan.tables().all(table::Table::has_typed_values) {
+            Some("--guess-types applies only to CSV files and edge lists")
+        } else if self.dialect.flatten && !plan.tables().any(table::Table::has_typed_values) {
+            Some("--flatten applies only to Parquet and to flat JSON Lines")
+        } else if self.dialect.backslash_escapes && plan.tables().all(table::Table::has_typed_values) {
+            Some("--backslash-escapes applies only to CSV files")
+        } else {
+            None
         }
     }
 
@@ -307,7 +379,10 @@ impl LoadArgs {
     fn default_progress(&self, suffix: &str) -> PathBuf {
         let whole = |path: &PathBuf| path.canonicalize().unwrap_or_else(|_| path.clone());
         let (mapping, dir) = (self.mapping.as_ref().map(whole), self.dir.as_ref().map(whole));
-        let command = format!("{mapping:?} {dir:?} {:?} {:?}{suffix}", self.nodes, self.relationships);
+        let mut command = format!("{mapping:?} {dir:?} {:?} {:?}{suffix}", self.nodes, self.relationships);
+        if !self.edge_list.is_empty() {
+            command += &format!(" {:?}", self.edge_list);
+        }
         let hash = blake3::hash(command.as_bytes()).to_hex();
         PathBuf::from(format!("{}{}.progress", files::PROGRESS_PREFIX, &hash[..12]))
     }

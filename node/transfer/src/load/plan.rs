@@ -1,23 +1,47 @@
 //! Which files a load reads, in which order, and what each holds. All headers are read before anything is sent.
 
 mod arguments;
+mod plain;
 
 use std::path::Path;
+
+use encoding_rs::Encoding;
 
 use self::arguments::{split_argument, unless_alone};
 use super::dialect::Dialect;
 use super::document::{Document, Syntax, graphml};
 use super::error::{LayoutError, LoadError};
 use super::file_kind::{FileKind, recognise};
+use super::guess::{self, roles::Roles};
 use super::input::Input;
 use super::layout::{EdgeLayout, Layout, NodeLayout};
 use super::mapping::Mapping;
+use super::missing_nodes::MissingNodes;
 use super::read_back::SCHEMA_FILE;
 use super::rows::RowFilter;
 use super::table::{Header, Table};
 use super::{apoc_csv, files, header, survey};
 
 const KEEPS_TYPES: &str = "`kotoba migrate` keeps all types of a running Neo4j";
+
+/// Which columns without a declared type get a guessed one.
+#[derive(Clone, Copy, PartialEq)]
+enum TypeGuess {
+    None,
+    /// The user has given the type of the ids.
+    ExceptIds,
+    All,
+}
+
+impl Arguments<'_> {
+    fn type_guess(&self, is_plain: bool) -> TypeGuess {
+        match self.dialect.id_type {
+            _ if !is_plain && !self.roles.guess_types => TypeGuess::None,
+            Some(_) => TypeGuess::ExceptIds,
+            None => TypeGuess::All,
+        }
+    }
+}
 
 /// One file and the meaning of its columns.
 #[derive(Clone, Debug)]
@@ -26,11 +50,26 @@ pub(super) struct Source<L> {
     pub layout: L,
 }
 
+/// The files and the options of a command line without a mapping.
+pub(super) struct Arguments<'a> {
+    pub nodes: &'a [String],
+    pub relationships: &'a [String],
+    pub edge_lists: &'a [String],
+    pub dir: Option<&'a Path>,
+    pub dialect: &'a Dialect,
+    pub roles: &'a Roles,
+    pub node_label: Option<&'a str>,
+}
+
 /// The files of one load: nodes before relationships.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Plan {
     pub nodes: Vec<Source<NodeLayout>>,
     pub edges: Vec<Source<EdgeLayout>>,
+    /// Those of `edges` that were named as edge lists.
+    pub edge_lists: Vec<Source<EdgeLayout>>,
+    pub missing_nodes: MissingNodes,
+    pub used: plain::Used,
     /// A document with both kinds of entity is in both lists.
     pub node_documents: Vec<Document>,
     pub edge_documents: Vec<Document>,
@@ -46,40 +85,80 @@ impl Plan {
         dir: Option<&Path>,
         dialect: &Dialect,
     ) -> Result<Self, LoadError> {
+        Self::of_arguments(&Arguments {
+            nodes,
+            relationships,
+            edge_lists: &[],
+            dir,
+            dialect,
+            roles: &Roles::default(),
+            node_label: None,
+        })
+    }
+
+    /// Plans the files of a command line without a mapping.
+    pub(super) fn of_arguments(arguments: &Arguments) -> Result<Self, LoadError> {
+        let Arguments { dialect, roles, .. } = arguments;
         let mut plan = Plan::default();
-        for argument in nodes {
+        let (mut nodes, mut edges) = (Vec::new(), Vec::new());
+        for argument in arguments.nodes {
             let (name, labels) = split_argument(argument);
             let labels: Vec<String> = labels
                 .map(|labels| labels.split(':').map(str::to_owned).collect())
                 .unwrap_or_default();
             let inputs = plan.named_inputs(name)?;
-            if plan.add_graphml(&inputs, dialect, |options| options.labels.extend(labels.clone()))? {
+            if !plan.add_graphml(&inputs, dialect, |options| options.labels.extend(labels.clone()))? {
+                nodes.push((name, Table::of(inputs, None, dialect)?, labels));
+            }
+        }
+        for argument in arguments.relationships {
+            let (name, edge_type) = split_argument(argument);
+            let edge_type = edge_type.map(str::to_owned);
+            let inputs = plan.named_inputs(name)?;
+            if !plan.add_graphml(&inputs, dialect, |options| options.edge_type.clone_from(&edge_type))? {
+                edges.push((Table::of(inputs, None, dialect)?, edge_type, false));
+            }
+        }
+        for argument in arguments.edge_lists {
+            let (name, edge_type) = split_argument(argument);
+            let inputs = plan.named_inputs(name)?;
+            let tables = Table::of_edge_list(inputs, dialect, roles, &mut plan.notes)?;
+            edges.push((tables, edge_type.map(str::to_owned), true));
+        }
+
+        // Without a reason to guess, a plain CSV file of nodes has no id and only strings, as in earlier releases.
+        let needs_ids = edges
+            .iter()
+            .any(|(tables, _, is_edge_list)| *is_edge_list || is_plain(tables));
+        for (name, tables, labels) in nodes {
+            if is_plain(&tables) && (needs_ids || roles.are_given_for_nodes()) {
+                plan.add_plain_nodes(tables, labels, needs_ids, arguments)?;
                 continue;
             }
-            let tables = Table::of(inputs, None, dialect)?;
-            plan.add(tables, |header, separator| {
+            plan.add(tables, arguments.type_guess(false), |header, separator| {
                 header::nodes(header, labels, separator, dialect.id_type.as_ref()).map(Layout::Nodes)
             })?;
             plan.note_without_id(name);
         }
-        for argument in relationships {
-            let (name, edge_type) = split_argument(argument);
-            let edge_type = edge_type.map(str::to_owned);
-            let inputs = plan.named_inputs(name)?;
-            if plan.add_graphml(&inputs, dialect, |options| options.edge_type.clone_from(&edge_type))? {
-                continue;
+        for (tables, edge_type, is_edge_list) in edges {
+            let before = plan.edges.len();
+            if is_plain(&tables) {
+                plan.add_plain_edges(tables, edge_type, is_edge_list, arguments)?;
+            } else {
+                plan.add(tables, arguments.type_guess(false), |header, separator| {
+                    header::edges(header, edge_type, separator).map(Layout::Edges)
+                })?;
             }
-            let tables = Table::of(inputs, None, dialect)?;
-            plan.add(tables, |header, separator| {
-                header::edges(header, edge_type, separator).map(Layout::Edges)
-            })?;
+            if is_edge_list {
+                plan.edge_lists.extend_from_slice(&plan.edges[before..]);
+            }
         }
-        match dir {
-            Some(dir) if dir.is_dir() => plan.add_folder(dir, dialect)?,
+        match arguments.dir {
+            Some(dir) if dir.is_dir() => plan.add_folder(dir, arguments)?,
             Some(file) => {
                 let input = plan.input(file)?;
                 if !plan.add_graphml(std::slice::from_ref(&input), dialect, |_| {})? {
-                    plan.add_file(input, dialect)?;
+                    plan.add_file(input, arguments)?;
                 }
             }
             None => {}
@@ -87,11 +166,19 @@ impl Plan {
         Ok(plan)
     }
 
-    fn add_folder(&mut self, dir: &Path, dialect: &Dialect) -> Result<(), LoadError> {
+    fn add_folder(&mut self, dir: &Path, arguments: &Arguments) -> Result<(), LoadError> {
         let (tables, mut others) = files::of_folder(dir)?;
         for path in tables {
-            let inputs = self.inputs_of(&[path], dir)?;
-            self.add_tables(inputs, dialect)?;
+            if !files::is_json_lines(&path) {
+                let inputs = self.inputs_of(&[path], dir)?;
+                self.add_tables(inputs, arguments)?;
+                continue;
+            }
+            // The export of a graph without relationships has an empty file.
+            let input = self.input(&path)?;
+            if input.bytes > 0 {
+                self.add_file(input, arguments)?;
+            }
         }
         if let Some(position) = others.iter().position(|path| path.ends_with(SCHEMA_FILE)) {
             self.notes.push(format!(
@@ -110,23 +197,33 @@ impl Plan {
     }
 
     /// Adds a file of any format.
-    fn add_file(&mut self, input: Input, dialect: &Dialect) -> Result<(), LoadError> {
-        let options = graphml::Options {
-            has_json_lists: dialect.json_lists,
-            id_property: dialect.id_property.clone(),
-            id_type: dialect.id_type.clone(),
-            ..graphml::Options::default()
+    fn add_file(&mut self, input: Input, arguments: &Arguments) -> Result<(), LoadError> {
+        match recognise(&input, arguments.dialect.encoding)? {
+            FileKind::Csv | FileKind::Parquet | FileKind::JsonLines => self.add_tables(vec![input], arguments),
+            FileKind::ApocJson => self.add_document(input, Syntax::ApocJson, None, arguments.dialect),
+            FileKind::Exported => self.add_document(input, Syntax::Exported, None, arguments.dialect),
+            FileKind::GraphMl(_) => self.add_graphml(&[input], arguments.dialect, |_| {}).map(drop),
+        }
+    }
+
+    /// Adds a document, which may declare its encoding.
+    fn add_document(
+        &mut self,
+        input: Input,
+        syntax: Syntax,
+        declared: Option<&'static Encoding>,
+        dialect: &Dialect,
+    ) -> Result<(), LoadError> {
+        let (name, advice) = match syntax {
+            Syntax::GraphMl(_) => ("GraphML", KEEPS_TYPES),
+            Syntax::ApocJson => ("APOC's JSON", KEEPS_TYPES),
+            Syntax::Exported | Syntax::Spool => ("JSON Lines", "an export as CSV or Parquet keeps all types"),
         };
-        let (name, syntax, declared) = match recognise(&input, dialect.encoding)? {
-            FileKind::Csv | FileKind::Parquet => return self.add_tables(vec![input], dialect),
-            FileKind::ApocJson => ("APOC's JSON", Syntax::ApocJson, None),
-            FileKind::GraphMl(declared) => ("GraphML", Syntax::GraphMl(options), declared),
-        };
-        if dialect.has_options_for_tables() || (syntax == Syntax::ApocJson && dialect.id_type.is_some()) {
+        if dialect.has_options_for_tables() || (!matches!(syntax, Syntax::GraphMl(_)) && dialect.id_type.is_some()) {
             return Err(input.misunderstood(LayoutError::NotCsv(name)));
         }
         self.note(format!(
-            "{name} has no types for dates, times and durations, so these are loaded as strings; {KEEPS_TYPES}"
+            "{name} has no types for dates, times and durations, so these are loaded as strings; {advice}"
         ));
         let document = Document {
             input,
@@ -147,18 +244,26 @@ impl Plan {
         dialect: &Dialect,
         change: impl Fn(&mut graphml::Options),
     ) -> Result<bool, LoadError> {
+        let mut encodings = Vec::new();
         for input in inputs {
-            if !matches!(recognise(input, dialect.encoding)?, FileKind::GraphMl(_)) {
+            let FileKind::GraphMl(declared) = recognise(input, dialect.encoding)? else {
                 return Ok(false);
-            }
+            };
+            encodings.push(declared);
         }
-        for input in inputs {
+        for (input, declared) in inputs.iter().zip(encodings) {
             if !self
                 .node_documents
                 .iter()
                 .any(|document| document.input.is_at(&input.path))
             {
-                self.add_file(input.clone(), dialect)?;
+                let options = graphml::Options {
+                    has_json_lists: dialect.json_lists,
+                    id_property: dialect.id_property.clone(),
+                    id_type: dialect.id_type.clone(),
+                    ..graphml::Options::default()
+                };
+                self.add_document(input.clone(), Syntax::GraphMl(options), declared, dialect)?;
             }
             for document in self.node_documents.iter_mut().chain(&mut self.edge_documents) {
                 if document.input.is_at(&input.path)
@@ -172,11 +277,18 @@ impl Plan {
     }
 
     /// Adds files whose one header says what they hold.
-    fn add_tables(&mut self, inputs: Vec<Input>, dialect: &Dialect) -> Result<(), LoadError> {
+    fn add_tables(&mut self, inputs: Vec<Input>, arguments: &Arguments) -> Result<(), LoadError> {
+        let Arguments { dialect, roles, .. } = arguments;
         let tables = Table::of(inputs, None, dialect)?;
         let first = &tables[0];
         let Some(column) = apoc_csv::start_column(&first.header) else {
-            return self.add(tables, |header, separator| {
+            if is_plain(&tables) && roles.has_ends(&first.header) {
+                return self.add_plain_edges(tables, None, false, arguments);
+            }
+            if is_plain(&tables) && roles.has_id(&first.header) {
+                return self.add_plain_nodes(tables, Vec::new(), true, arguments);
+            }
+            return self.add(tables, arguments.type_guess(false), |header, separator| {
                 header::either(header, separator, dialect.id_type.as_ref())
             });
         };
@@ -191,7 +303,7 @@ impl Plan {
             for table in &mut tables {
                 table.filter = Some(RowFilter { column, is_empty });
             }
-            self.add(tables, |_, _| Ok(layout))?;
+            self.add(tables, arguments.type_guess(false), |_, _| Ok(layout))?;
         }
         Ok(())
     }
@@ -204,7 +316,8 @@ impl Plan {
         let keys = source.layout.shared.properties.iter().map(|column| column.key.as_str());
         let keys = keys.collect::<Vec<_>>().join(", ");
         self.notes.push(format!(
-            "{name} has no column :ID, so no relationship can name its nodes; their properties are {keys}"
+            "{name} has no column :ID, so no relationship can name its nodes; their properties are {keys} (see \
+             --id-column and --guess-types)"
         ));
     }
 
@@ -266,7 +379,12 @@ impl Plan {
                 typed.join(", ")
             ));
         }
-        self.add(tables, |_, _| layout)
+        self.add(tables, TypeGuess::None, |_, _| layout)
+    }
+
+    pub(super) fn tables(&self) -> impl Iterator<Item = &Table> {
+        let of_nodes = self.nodes.iter().map(|source| &source.table);
+        of_nodes.chain(self.edges.iter().map(|source| &source.table))
     }
 
     pub(super) fn has_graphml(&self) -> bool {
@@ -290,10 +408,11 @@ impl Plan {
         bytes_of(&self.nodes, &self.node_documents)
     }
 
-    /// Adds files that have one header.
+    /// Adds files that have one header, and guesses the types of their columns as told.
     fn add(
         &mut self,
         mut tables: Vec<Table>,
+        guess: TypeGuess,
         layout: impl FnOnce(&Header, char) -> Result<Layout, LayoutError>,
     ) -> Result<(), LoadError> {
         let Some(first) = tables.first() else {
@@ -305,6 +424,9 @@ impl Plan {
         let name = first.name();
         for note in survey::complete(&mut tables, &mut layout)? {
             self.note(format!("{name}: {note}"));
+        }
+        if guess != TypeGuess::None {
+            guess::types::apply(&tables, &mut layout, guess == TypeGuess::ExceptIds)?;
         }
         for table in tables {
             match layout.clone() {
@@ -320,6 +442,12 @@ impl Plan {
             self.notes.push(note);
         }
     }
+}
+
+/// Returns whether the files of one header give no column the role of an id.
+fn is_plain(tables: &[Table]) -> bool {
+    let is_plain = |header: &Header| !header::has_ids(header) && apoc_csv::start_column(header).is_none();
+    tables.first().is_some_and(|first| is_plain(&first.header))
 }
 
 fn bytes_of<L>(sources: &[Source<L>], documents: &[Document]) -> u64 {

@@ -10,6 +10,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use csv::StringRecord;
 use kotoba_proto::cluster::slot_of_entity;
 use kotoba_proto::v1::{CreateEdge, CreateNode, NodeRef, Operation, node_ref};
+use kotoba_proto::value::Properties;
 use kotoba_state::placement;
 use prost::Message;
 use tokio::sync::mpsc;
@@ -18,14 +19,15 @@ use super::batch::{Batch, OpenBatches, Row};
 use super::document::{Document, Entity};
 use super::error::{BadRow, LayoutError, LoadError, Place, RowError};
 use super::ids::{Ids, Index, Ordinal};
-use super::layout::EdgeLayout;
-use super::limits;
+use super::layout::{EdgeLayout, End};
+use super::missing_nodes::MissingNodes;
 use super::plan::{Plan, Source};
 use super::remarks::Remarks;
 use super::rows::FileRows;
 use super::sender::Kind;
 use super::sort::BucketSort;
 use super::table::Table;
+use super::{limits, maps};
 use kotoba_import::rows::Next;
 
 /// Relationships beyond this are sorted in a temporary file.
@@ -91,8 +93,10 @@ impl Phase {
         let take = |phase: &mut Self, parsed: Parsed, place| phase.add(&parsed.row(), place);
         for Source { table, layout } in &plan.nodes {
             let parse = |record: &StringRecord, rows: &mut FileRows, remarks: &mut Remarks| {
+                rows.check(record, &layout.id)?;
                 let mut row = layout.row(record, &table.notation)?;
                 rows.complete(&layout.shared, record, &mut row.operation.properties)?;
+                handle_maps(table, &mut row.operation.properties, remarks)?;
                 rows.remark_on(&layout.shared, record, &table.notation, remarks);
                 rows.remark_on_labels(&layout.label_columns, record, layout.shared.array_delimiter, remarks);
                 node(row.operation, &layout.space, row.id.as_deref(), &mut index)
@@ -108,7 +112,58 @@ impl Phase {
             self.document(document, Kind::Nodes, parse, take)?;
             self.flush()?;
         }
+        for source in &plan.missing_nodes.sources {
+            self.missing_nodes(source, &plan.missing_nodes, &mut index)?;
+        }
+        self.flush()?;
         Ok(index)
+    }
+
+    /// Adds the ends of the relationships in a file that the index lacks. A bad row gets no nodes.
+    fn missing_nodes(
+        &mut self,
+        Source { table, layout }: &Source<EdgeLayout>,
+        missing: &MissingNodes,
+        index: &mut Index,
+    ) -> Result<(), LoadError> {
+        let (mut rows, mut record, file) = (table.rows(&Arc::default())?, StringRecord::new(), table.name());
+        loop {
+            let (line, ends) = match rows
+                .next(&mut record)
+                .map_err(|source| table.input.unreadable(source))?
+            {
+                Next::End => return Ok(()),
+                Next::Bad { line, problem } => (line, Err(problem.into())),
+                Next::Row { .. } if table.is_header(&record) => continue,
+                Next::Row { line } if table.is_decoded() && has_replacement(&record) => {
+                    (line, Err(RowError::NotEncoded))
+                }
+                Next::Row { line } => (line, ends_of(table, layout, &record, &rows)),
+            };
+            let place = || Place {
+                file: file.clone(),
+                line,
+            };
+            let ends = match ends {
+                Ok(ends) => ends,
+                // The load stops here, so that the corrected row changes no batch that was already created.
+                Err(problem) if self.bad_rows.allowed == 0 => {
+                    return self.bad_row(place(), problem);
+                }
+                // The row is reported with the relationships.
+                Err(_) => continue,
+            };
+            for (space, id) in [&layout.start.space, &layout.end.space].into_iter().zip(ends) {
+                if index.get(space, &id).is_some() {
+                    continue;
+                }
+                let created = missing.templates[space].node(&id);
+                match created.and_then(|created| node(created, space, Some(&id), index)) {
+                    Ok(parsed) => self.add(&parsed.row(), place())?,
+                    Err(problem) => self.bad_row(place(), problem)?,
+                }
+            }
+        }
     }
 
     /// Reads all files of relationships. Without partitions, as in a dry run, their order does not matter.
@@ -131,8 +186,10 @@ impl Phase {
         for source @ Source { table, layout } in &plan.edges {
             check_header(source, ids)?;
             let parse = |record: &StringRecord, rows: &mut FileRows, remarks: &mut Remarks| {
+                check_ends(layout, record, rows)?;
                 let mut operation = layout.row(record, &table.notation, ids)?;
                 rows.complete(&layout.shared, record, &mut operation.properties)?;
+                handle_maps(table, &mut operation.properties, remarks)?;
                 rows.remark_on(&layout.shared, record, &table.notation, remarks);
                 edge(operation, partitions)
             };
@@ -300,6 +357,40 @@ impl Phase {
     }
 }
 
+/// Returns the ids of both ends, if the row can be loaded.
+fn ends_of(
+    table: &Table,
+    layout: &EdgeLayout,
+    record: &StringRecord,
+    rows: &FileRows,
+) -> Result<[String; 2], RowError> {
+    check_ends(layout, record, rows)?;
+    layout.shared.properties(record, &table.notation)?;
+    layout.edge_type(record)?;
+    let id = |end: &End| {
+        end.id(record)
+            .filter(|id| !table.notation.is_missing(id))
+            .ok_or(RowError::EmptyId)
+    };
+    Ok([id(&layout.start)?, id(&layout.end)?])
+}
+
+fn check_ends(layout: &EdgeLayout, record: &StringRecord, rows: &FileRows) -> Result<(), RowError> {
+    rows.check(record, &layout.start.columns)?;
+    rows.check(record, &layout.end.columns)
+}
+
+/// Flattens the maps of a row if the user wants that, and warns of those that remain.
+fn handle_maps(table: &Table, properties: &mut Properties, remarks: &mut Remarks) -> Result<(), RowError> {
+    if table.flattens {
+        maps::flatten(properties)?;
+    }
+    if table.has_typed_values() {
+        maps::remark_on(properties, remarks);
+    }
+    Ok(())
+}
+
 /// A first line that joins two nodes is a relationship, which would be lost as a header.
 fn check_header(source: &Source<EdgeLayout>, ids: &Ids) -> Result<(), LoadError> {
     let Source { table, layout } = source;
@@ -373,7 +464,9 @@ fn edge(edge: CreateEdge, partitions: Option<u32>) -> Result<Parsed, RowError> {
 pub(super) fn node_id(end: &Option<NodeRef>) -> u64 {
     match end.and_then(|end| end.kind) {
         Some(node_ref::Kind::Id(id)) => id,
-        Some(node_ref::Kind::Operation(_)) | None => unreachable!("a load names nodes by their ids"),
+        Some(node_ref::Kind::Operation(_)) | None => {
+            unreachable!("a load names nodes by their ids")
+        }
     }
 }
 

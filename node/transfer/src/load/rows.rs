@@ -11,14 +11,18 @@ use kotoba_proto::value::{Properties, ValueType, to_json};
 use super::error::RowError;
 use super::field::{Notation, warning};
 use super::layout::{Column, LabelColumn, Shared};
-use super::parquet::ParquetRows;
+use super::parquet::{Cell, ParquetRows};
+use super::records::RecordRows;
 use super::remarks::Remarks;
 
 pub(super) type TextRows = Rows<Box<dyn Read + Send>>;
 
 pub(super) enum FileRows {
     Text(TextRows, Option<RowFilter>),
+    /// A row that has both ends is filled with empty fields up to this width.
+    EdgeList(TextRows, usize),
     Parquet(Box<ParquetRows>),
+    Records(Box<RecordRows>),
 }
 
 /// Selects the nodes or the relationships of a table that has both, by whether a column is empty.
@@ -41,6 +45,14 @@ impl FileRows {
     pub(super) fn next(&mut self, record: &mut StringRecord) -> io::Result<Next> {
         match self {
             FileRows::Parquet(rows) => rows.next(record),
+            FileRows::Records(rows) => rows.next(record),
+            FileRows::EdgeList(rows, width) => {
+                let next = rows.next(record)?;
+                while (2..*width).contains(&record.len()) {
+                    record.push_field("");
+                }
+                Ok(next)
+            }
             FileRows::Text(rows, None) => rows.next(record),
             FileRows::Text(rows, Some(filter)) => loop {
                 let next = rows.next(record)?;
@@ -55,6 +67,36 @@ impl FileRows {
                 }
             },
         }
+    }
+
+    /// Returns the values of the last row, if the file gives their types.
+    pub(super) fn cells(&self) -> &[Cell] {
+        match self {
+            FileRows::Parquet(rows) => &rows.cells,
+            FileRows::Records(rows) => &rows.cells,
+            FileRows::Text(..) | FileRows::EdgeList(..) => &[],
+        }
+    }
+
+    /// Fails if the last row is no record, or if one of these columns holds a value that cannot be an id.
+    pub(super) fn check(&self, record: &StringRecord, columns: &[usize]) -> Result<(), RowError> {
+        if let FileRows::Records(rows) = self
+            && let Some(problem) = &rows.problem
+        {
+            return Err(problem.clone());
+        }
+        for &index in columns {
+            let value = self.cells().get(index).and_then(|cell| cell.as_ref().ok());
+            let is_lost = match value.and_then(|value| value.kind.as_ref()) {
+                None | Some(Kind::Null(_) | Kind::String(_)) => false,
+                Some(Kind::Float(float)) if float.is_nan() => false,
+                Some(_) => record[index].is_empty(),
+            };
+            if is_lost {
+                return Err(RowError::IdType(index + 1));
+            }
+        }
+        Ok(())
     }
 
     /// Returns whether a field of the last row had quotes in a text file.
@@ -120,7 +162,11 @@ impl FileRows {
                         Notation::default().read(&column.value_type, &column.defaults, "", shared.array_delimiter);
                     empty.map(Some)
                 }
-                FileRows::Text(..) => continue,
+                FileRows::Text(..) | FileRows::EdgeList(..) => continue,
+                FileRows::Records(rows) => {
+                    let cell = std::mem::replace(&mut rows.cells[column.index], Ok(Value::null()));
+                    cell.and_then(|value| typed_value(column, text, value))
+                }
                 FileRows::Parquet(rows) => {
                     let cell = std::mem::replace(&mut rows.cells[column.index], Ok(Value::null()));
                     cell.and_then(|value| typed_value(column, text, value))

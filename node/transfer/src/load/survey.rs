@@ -31,6 +31,9 @@ pub(super) fn complete(tables: &mut [Table], layout: &mut Layout) -> Result<Vec<
             part.uses = uses.clone();
         }
     }
+    for (_, uses) in tables.iter_mut().filter_map(|table| table.records.as_mut()) {
+        *uses = uses_of(layout);
+    }
     let mut notation = tables[0].notation.clone();
     let mut forms = vec![Forms::default(); layout.shared().properties.len()];
     let mut padded = BTreeSet::new();
@@ -117,7 +120,8 @@ fn sample(table: &Table, mut look: impl FnMut(&StringRecord, &FileRows)) -> Resu
 /// Returns the keys of the strings that lose spaces in the first rows.
 fn padded_strings(table: &Table, columns: &[Column]) -> Result<BTreeSet<String>, LoadError> {
     let mut padded = BTreeSet::new();
-    if table.parquet.is_some() || table.format.keeps_spaces || table.format.quote == Quote::None {
+    let keeps_spaces = table.format.keeps_spaces || table.format.has_backslash_escapes;
+    if table.has_typed_values() || keeps_spaces || table.format.quote == Quote::None {
         return Ok(padded);
     }
     let mut exact = table.clone();

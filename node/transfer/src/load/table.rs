@@ -1,5 +1,6 @@
 //! One file as a table: how its text becomes fields, and the names of its columns.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
@@ -7,15 +8,19 @@ use csv::StringRecord;
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 
 use super::dialect::{Dialect, Format, Quote, lines_above_header};
+use super::edge_list::{self, AsCsv, Outline, Separation};
 use super::error::{LayoutError, LoadError, RowError};
 use super::field::Notation;
 use super::file_kind::{FileKind, recognise};
+use super::guess::roles::Roles;
 use super::header;
 use super::input::Input;
 use super::parquet::ParquetRows;
-use super::parquet::parts::{self, Columns, Part};
+use super::parquet::parts::{self, ColumnUse, Columns, Part};
+use super::records::{RecordRows, RecordSyntax};
 use super::rows::{FileRows, RowFilter, TextRows};
 use kotoba_import::rows::{Next, Rows};
+use kotoba_proto::v1::value::Kind;
 
 /// The names of the columns.
 pub(super) type Header = StringRecord;
@@ -33,6 +38,12 @@ pub(super) struct Table {
     pub filter: Option<RowFilter>,
     /// This is set for a Parquet file, with the columns of its whole table.
     pub parquet: Option<(Part, Arc<Columns>)>,
+    /// This is set for an edge list that is read as CSV.
+    pub edge_list: Option<Separation>,
+    /// This is set for a file whose lines name their own values, with the use that the load makes of its columns.
+    pub records: Option<(RecordSyntax, BTreeMap<usize, ColumnUse>)>,
+    /// True if each entry of a map becomes a property.
+    pub flattens: bool,
     /// True for the first of the files that share a header.
     pub is_first: bool,
     encoding: Option<&'static Encoding>,
@@ -47,8 +58,17 @@ impl Table {
         match recognise(first, dialect.encoding)? {
             FileKind::Csv => {}
             FileKind::Parquet => return Self::of_parquet(inputs, header, dialect),
-            FileKind::ApocJson => return Err(first.misunderstood(LayoutError::WholeGraph("APOC's JSON"))),
-            FileKind::GraphMl(_) => return Err(first.misunderstood(LayoutError::WholeGraph("GraphML"))),
+            FileKind::JsonLines if header.is_some() => {
+                return Err(first.misunderstood(LayoutError::NotCsv("JSON Lines")));
+            }
+            FileKind::JsonLines => return Self::of_records(inputs, RecordSyntax::Json, dialect),
+            FileKind::Exported => return Err(first.misunderstood(LayoutError::PartOfExport)),
+            FileKind::ApocJson => {
+                return Err(first.misunderstood(LayoutError::WholeGraph("APOC's JSON")));
+            }
+            FileKind::GraphMl(_) => {
+                return Err(first.misunderstood(LayoutError::WholeGraph("GraphML")));
+            }
         }
         let (mut rows, mut format, skipped_lines) = open(first, dialect)?;
         let has_header = header.is_none();
@@ -56,6 +76,15 @@ impl Table {
             Some(header) => header,
             None => read_header(first, &mut rows)?,
         });
+        for input in &inputs[1..] {
+            if matches!(recognise(input, dialect.encoding), Ok(FileKind::Parquet)) {
+                return Err(input.misunderstood(LayoutError::HeaderForParquet));
+            }
+            // A folder may hold different tables, whose headers would be loaded as rows.
+            if has_header && first.is_part && read_header(input, &mut open(input, dialect)?.0)? != *header {
+                return Err(input.misunderstood(LayoutError::OtherHeader(first.path.display().to_string())));
+            }
+        }
         let named_delimiter = header::array_delimiter(&header).map_err(|problem| first.misunderstood(problem))?;
         format.keeps_spaces = dialect.keep_spaces && format.quote != Quote::None;
         format.array_delimiter = named_delimiter.unwrap_or(format.array_delimiter);
@@ -73,10 +102,120 @@ impl Table {
             notation: notation.clone(),
             filter: None,
             parquet: None,
+            edge_list: None,
+            records: None,
+            flattens: false,
             is_first: at == 0,
             encoding: dialect.encoding,
         };
         Ok(inputs.into_iter().enumerate().map(table).collect())
+    }
+
+    /// Describes the files of an edge list, which are all written like the first. Adds what a person should know to `notes`.
+    pub(super) fn of_edge_list(
+        inputs: Vec<Input>,
+        dialect: &Dialect,
+        roles: &Roles,
+        notes: &mut Vec<String>,
+    ) -> Result<Vec<Self>, LoadError> {
+        let Some(input) = inputs.first() else {
+            return Ok(Vec::new());
+        };
+        if recognise(input, dialect.encoding)? != FileKind::Csv {
+            return Self::of(inputs, None, dialect);
+        }
+        let outline = Outline::of(input, dialect)?;
+        let name = input.path.display();
+        notes.extend(outline.notes.iter().map(|note| format!("{name}: {note}")));
+        if outline.has_dictionaries {
+            return Self::of_records(inputs, RecordSyntax::NetworkX, dialect);
+        }
+        let mut first = Table {
+            format: outline.format,
+            skipped_lines: outline.skipped_lines,
+            edge_list: Some(outline.separation),
+            ..Self::without_header(input.clone(), dialect)
+        };
+        let mut rows = Vec::new();
+        first.scan(|record| {
+            rows.push(record.clone());
+            rows.len() < 2
+        })?;
+        rows.resize(2, Header::new());
+        first.has_header = edge_list::is_header(&rows[0], &rows[1], roles);
+        if first.has_header {
+            first.header = Arc::new(join_options(&rows[0]));
+        } else {
+            first.header = Arc::new(edge_list::column_names(&rows[0]));
+            if !rows[0].is_empty() && !rows[0].iter().any(edge_list::are_numbers) {
+                notes.push(format!(
+                    "{name}: the first row is loaded as a relationship; if it is a header, name its columns with \
+                     --start-column and --end-column"
+                ));
+            }
+        }
+        Ok(first.for_each_of(inputs))
+    }
+
+    /// Describes files whose lines name their own values. Their header has the keys of all lines.
+    fn of_records(inputs: Vec<Input>, syntax: RecordSyntax, dialect: &Dialect) -> Result<Vec<Self>, LoadError> {
+        if dialect.delimiter.is_some() || dialect.quote.is_some() || dialect.skip_lines.is_some() {
+            return Err(inputs[0].misunderstood(LayoutError::NotCsv("one with a record in each line")));
+        }
+        let mut header = match syntax {
+            RecordSyntax::Json => Header::new(),
+            RecordSyntax::NetworkX => Header::from(edge_list::ENDS.as_slice()),
+        };
+        for input in &inputs {
+            let rows = RecordRows::new(input.text(dialect.encoding, &Arc::default())?, syntax, &header);
+            header = rows.extend_header(header).map_err(|source| input.unreadable(source))?;
+        }
+        if header.is_empty() {
+            return Err(inputs[0].misunderstood(LayoutError::OtherJson));
+        }
+        let first = Table {
+            header: Arc::new(header),
+            records: Some((syntax, BTreeMap::new())),
+            flattens: dialect.flatten,
+            ..Self::without_header(inputs[0].clone(), dialect)
+        };
+        Ok(first.for_each_of(inputs))
+    }
+
+    fn without_header(input: Input, dialect: &Dialect) -> Self {
+        Table {
+            input,
+            format: Format {
+                array_delimiter: dialect.array_delimiter.unwrap_or(Format::default().array_delimiter),
+                ..Format::default()
+            },
+            header: Arc::default(),
+            has_header: false,
+            skipped_lines: 0,
+            notation: notation_of(dialect),
+            filter: None,
+            parquet: None,
+            edge_list: None,
+            records: None,
+            flattens: false,
+            is_first: true,
+            encoding: dialect.encoding,
+        }
+    }
+
+    /// Returns a table for each file. This table is that of the first.
+    fn for_each_of(self, inputs: Vec<Input>) -> Vec<Self> {
+        let later = |input| Table {
+            input,
+            has_header: false,
+            skipped_lines: 0,
+            is_first: false,
+            ..self.clone()
+        };
+        [self.clone()]
+            .into_iter()
+            .chain(inputs.into_iter().skip(1).map(later))
+            .collect()
     }
 
     /// All files must have the same columns. A header that is given renames them.
@@ -106,6 +245,9 @@ impl Table {
             notation: notation_of(dialect),
             filter: None,
             parquet: Some((part, columns.clone())),
+            edge_list: None,
+            records: None,
+            flattens: dialect.flatten,
             is_first: at == 0,
             encoding: None,
         };
@@ -119,7 +261,17 @@ impl Table {
             let rows = rows.map_err(|source| self.input.unreadable(source))?;
             return Ok(FileRows::Parquet(Box::new(rows)));
         }
+        let mut text = self.input.text(self.encoding, count)?;
+        if let Some((syntax, uses)) = &self.records {
+            let mut rows = RecordRows::new(text, *syntax, &self.header);
+            rows.uses.clone_from(uses);
+            return Ok(FileRows::Records(Box::new(rows)));
+        }
+        if let Some(separation) = self.edge_list {
+            text = Box::new(AsCsv::new(text, separation, self.format.quote));
+        }
         let known = Dialect {
+            backslash_escapes: self.format.has_backslash_escapes,
             delimiter: Some(char::from(self.format.delimiter)),
             array_delimiter: Some(self.format.array_delimiter),
             quote: Some(self.format.quote),
@@ -127,12 +279,51 @@ impl Table {
             skip_lines: Some(self.skipped_lines),
             ..Dialect::default()
         };
-        let mut rows = Rows::new(self.input.text(self.encoding, count)?, self.format.into());
+        let mut rows = Rows::new(text, self.format.into());
         begin(&self.input, &mut rows, &known)?;
         if self.has_header {
             read_header(&self.input, &mut rows)?;
         }
-        Ok(FileRows::Text(rows, self.filter))
+        Ok(match self.edge_list {
+            Some(_) => FileRows::EdgeList(rows, self.header.len()),
+            None => FileRows::Text(rows, self.filter),
+        })
+    }
+
+    /// Shows each row to `look` until that returns false. Bad rows are passed over, because the load reports them.
+    pub(super) fn scan(&self, mut look: impl FnMut(&StringRecord) -> bool) -> Result<(), LoadError> {
+        let (mut rows, mut record) = (self.rows(&Arc::default())?, StringRecord::new());
+        loop {
+            match rows.next(&mut record).map_err(|source| self.input.unreadable(source))? {
+                Next::Row { .. } if !self.is_header(&record) && !look(&record) => return Ok(()),
+                Next::Row { .. } | Next::Bad { .. } => {}
+                Next::End => return Ok(()),
+            }
+        }
+    }
+
+    /// Returns the first row, or a row without fields if there is none.
+    pub(super) fn first_row(&self) -> Result<StringRecord, LoadError> {
+        let mut first = StringRecord::new();
+        self.scan(|record| {
+            first.clone_from(record);
+            false
+        })?;
+        Ok(first)
+    }
+
+    /// Returns whether the file itself gives the types of its values.
+    pub(super) fn has_typed_values(&self) -> bool {
+        self.parquet.is_some() || self.records.is_some()
+    }
+
+    /// Returns whether the file gives the type of an integer to the first value of a column.
+    pub(super) fn has_integers(&self, column: usize) -> Result<bool, LoadError> {
+        let mut rows = self.rows(&Arc::default())?;
+        rows.next(&mut StringRecord::new())
+            .map_err(|source| self.input.unreadable(source))?;
+        let first = rows.cells().get(column).and_then(|cell| cell.as_ref().ok());
+        Ok(first.is_some_and(|value| matches!(value.kind, Some(Kind::Integer(_)))))
     }
 
     /// Returns whether a row of a text file repeats the header.
@@ -142,7 +333,7 @@ impl Table {
         } else {
             *record == *self.header
         };
-        is_equal && self.parquet.is_none()
+        is_equal && !self.has_typed_values()
     }
 
     pub(super) fn name(&self) -> Arc<str> {

@@ -279,7 +279,7 @@ async fn named_files_get_the_labels_and_the_type_they_are_named_with() {
 
 #[test]
 fn a_file_that_says_nothing_about_itself_is_refused_before_anything_is_sent() {
-    let dir = files(&[("n.csv", "id,name\n1,a\n")]);
+    let dir = files(&[("n.csv", "age,name\n1,a\n")]);
     let error = plan_of(&dir).unwrap_err();
     assert!(
         matches!(

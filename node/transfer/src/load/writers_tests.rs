@@ -80,4 +80,5 @@ async fn column(header: &str, fields: &[&str], options: &str) -> Result<Loaded, 
 
 mod graphml;
 mod parquet;
+mod plain;
 mod tables;

@@ -3,6 +3,7 @@
 //! A document may hold both kinds in any order. It is read once for its nodes, and once more for its relationships.
 
 pub(super) mod apoc_json;
+mod exported;
 pub(super) mod graphml;
 mod lines;
 pub(super) mod spool;
@@ -31,6 +32,7 @@ pub(super) struct Document {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Syntax {
     ApocJson,
+    Exported,
     GraphMl(graphml::Options),
     Spool,
 }
@@ -72,6 +74,7 @@ impl Document {
             || lines::Lines::new(self.input.text(self.encoding, count)?).map_err(|error| self.input.unreadable(error));
         Ok(match &self.syntax {
             Syntax::ApocJson => Box::new(apoc_json::Objects::new(text()?, kind)),
+            Syntax::Exported => Box::new(exported::ExportedLines::new(text()?, kind)),
             Syntax::GraphMl(options) => Box::new(graphml::Elements::new(text()?, kind, options.clone())),
             Syntax::Spool => Box::new(spool::Records::new(self.input.file()?, count.clone())),
         })

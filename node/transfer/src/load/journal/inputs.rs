@@ -108,7 +108,7 @@ fn input<L: fmt::Debug>(source: &Source<L>) -> Input {
     let described = format!(
         "{:?} {:?} {:?} {partitions:?}",
         source.layout, table.format, table.has_header
-    );
+    ) + if table.flattens { " flattened" } else { "" };
     Input {
         path: table.input.path.display().to_string(),
         meaning: hash(&described),
@@ -120,7 +120,7 @@ fn document_input(document: &Document) -> Input {
         path: document.name().to_string(),
         meaning: match &document.syntax {
             Syntax::GraphMl(options) => hash(&format!("{options:?}")),
-            Syntax::ApocJson | Syntax::Spool => [0; 16],
+            Syntax::ApocJson | Syntax::Exported | Syntax::Spool => [0; 16],
         },
     }
 }

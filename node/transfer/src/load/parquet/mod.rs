@@ -207,7 +207,7 @@ impl ParquetRows {
 }
 
 /// Returns the text of a value that can be an id, or that a declared type can convert.
-fn plain_text(value: &Value) -> Option<Cow<'_, str>> {
+pub(super) fn plain_text(value: &Value) -> Option<Cow<'_, str>> {
     match value.kind.as_ref()? {
         Kind::String(text) => Some(text.into()),
         Kind::Integer(integer) => Some(integer.to_string().into()),
@@ -218,7 +218,7 @@ fn plain_text(value: &Value) -> Option<Cow<'_, str>> {
 }
 
 /// Returns the text of the labels or the type in a cell. A list of labels is written as JSON.
-fn names_in(cell: &Cell, used: ColumnUse) -> std::result::Result<Cow<'_, str>, String> {
+pub(super) fn names_in(cell: &Cell, used: ColumnUse) -> std::result::Result<Cow<'_, str>, String> {
     let value = cell.as_ref().map_err(String::clone)?;
     match value.as_list() {
         Some(labels) if used == ColumnUse::Labels => {

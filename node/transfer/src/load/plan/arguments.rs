@@ -26,6 +26,7 @@ impl Plan {
             let parts = files::parts_of(path)?;
             for file in &parts.files {
                 let mut input = self.input(file)?;
+                input.is_part = file != path;
                 input.partitions = Partition::all_of(file.strip_prefix(base).unwrap_or(file));
                 inputs.push(input);
             }
@@ -48,7 +49,7 @@ impl Plan {
         }
         if !names.is_empty() {
             self.note(format!(
-                "skipped, because they are neither .parquet files nor NAME=VALUE folders: {}",
+                "skipped, because they are neither parts of the table nor NAME=VALUE folders of Parquet files: {}",
                 names.join(", ")
             ));
         }

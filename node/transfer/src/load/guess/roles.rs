@@ -1,0 +1,192 @@
+//! Finds the roles of the columns in a header that has none, and writes them into the header as neo4j-admin has them.
+
+use clap::Args;
+
+use crate::load::error::LayoutError;
+use crate::load::header;
+use crate::load::table::Header;
+
+/// These names are compared in lower case, and without any character but letters and digits.
+const IDS: [&str; 4] = ["id", "nodeid", "node", "key"];
+const TYPES: [&str; 5] = ["type", "relationshiptype", "reltype", "relationship", "relation"];
+const ENDS: [[&str; 2]; 8] = [
+    ["source", "target"],
+    ["src", "dst"],
+    ["from", "to"],
+    ["start", "end"],
+    ["source", "destination"],
+    ["src", "dest"],
+    ["head", "tail"],
+    ["node1", "node2"],
+];
+/// `source_id` and `FromNodeId` name ends too. They go first, because `start` and `end` may be times.
+const END_SUFFIXES: [&str; 4] = ["id", "nodeid", "node", ""];
+
+/// What the user has said of the columns of tables without a neo4j-admin header.
+#[derive(Clone, Debug, Default, Args)]
+pub(in crate::load) struct Roles {
+    /// Column with the ids in plain tables of nodes, by its name or its number from 1; by default, it is guessed
+    #[arg(long, value_name = "COLUMN", conflicts_with = "mapping")]
+    pub id_column: Option<String>,
+    /// Column with the labels in plain tables of nodes
+    #[arg(long, value_name = "COLUMN", conflicts_with = "mapping")]
+    pub label_column: Option<String>,
+    /// Column with the ids of the start nodes in plain tables of relationships; by default, it is guessed
+    #[arg(long, value_name = "COLUMN", conflicts_with = "mapping", requires = "end_column")]
+    pub start_column: Option<String>,
+    /// Column with the ids of the end nodes in plain tables of relationships; by default, it is guessed
+    #[arg(long, value_name = "COLUMN", conflicts_with = "mapping", requires = "start_column")]
+    pub end_column: Option<String>,
+    /// Column with the types in plain tables of relationships; by default, it is guessed if the file is given no type
+    #[arg(long, value_name = "COLUMN", conflicts_with = "mapping")]
+    pub type_column: Option<String>,
+    /// Guess the type of every column of CSV that has none in its header; this is the default for plain tables that
+    /// are loaded with their relationships
+    #[arg(long, conflicts_with = "mapping")]
+    pub guess_types: bool,
+}
+
+impl Roles {
+    pub(in crate::load) fn are_given_for_nodes(&self) -> bool {
+        self.id_column.is_some() || self.label_column.is_some()
+    }
+
+    pub(in crate::load) fn are_given_for_edges(&self) -> bool {
+        self.start_column.is_some() || self.type_column.is_some()
+    }
+
+    /// Returns whether a plain header seems to be that of nodes.
+    pub(in crate::load) fn has_id(&self, header: &Header) -> bool {
+        self.id_column.is_some() || first_of(header, &IDS).is_some()
+    }
+
+    /// Returns whether a plain header seems to be that of relationships.
+    pub(in crate::load) fn has_ends(&self, header: &Header) -> bool {
+        match &self.start_column {
+            Some(name) => position(header, name).is_ok(),
+            None => has_ends(header),
+        }
+    }
+
+    /// Returns the header of a table of nodes with its roles. Without a likely name, the first column is the id.
+    pub(in crate::load) fn of_nodes(&self, header: &Header, needs_id: bool) -> Result<Header, LayoutError> {
+        let mut columns = escaped(header);
+        let id = match &self.id_column {
+            Some(name) => Some(position(header, name)?),
+            None => needs_id.then(|| first_of(header, &IDS).or_else(|| first_named(header)).unwrap_or(0)),
+        };
+        if let Some(id) = id {
+            columns[id] = match header::typed_property(id, &header[id]) {
+                Some(typed) => format!("{}:ID{{id-type:{}}}", typed.key, typed.value_type),
+                None if header[id].is_empty() => "id:ID".to_owned(),
+                None => format!("{}:ID", &header[id]),
+            };
+        }
+        if let Some(name) = &self.label_column {
+            let labels = position(header, name)?;
+            distinct(&Vec::from_iter(id.into_iter().chain([labels])))?;
+            columns[labels] = ":LABEL".to_owned();
+        }
+        Ok(Header::from(columns))
+    }
+
+    /// Returns the header of a table of relationships with its roles.
+    ///
+    /// The first row tells a column of types from Gephi's `Type`. It is none if the file was given a type.
+    pub(in crate::load) fn of_edges(
+        &self,
+        header: &Header,
+        first_row: Option<&Header>,
+        is_edge_list: bool,
+    ) -> Result<Header, LayoutError> {
+        let first_two = first_named(header).filter(|first| is_edge_list && first + 1 < header.len());
+        let [start, end] = match self.start_column.as_ref().zip(self.end_column.as_ref()) {
+            Some((start, end)) => [position(header, start)?, position(header, end)?],
+            None => ends(header)
+                .or(first_two.map(|first| [first, first + 1]))
+                .ok_or_else(|| LayoutError::NoEnds {
+                    present: listed(header),
+                })?,
+        };
+        let is_direction = |text: &str| ["directed", "undirected", "mixed"].contains(&simplified(text).as_str());
+        let type_column = match &self.type_column {
+            Some(name) => Some(position(header, name)?),
+            None => first_of(header, &TYPES).filter(|index| {
+                let has_types = first_row.is_some_and(|row| !row.get(*index).is_some_and(is_direction));
+                has_types
+                    && !header
+                        .iter()
+                        .any(|column| column.to_ascii_uppercase().ends_with(":TYPE"))
+            }),
+        };
+        distinct(&Vec::from_iter([start, end].into_iter().chain(type_column)))?;
+        let mut columns = escaped(header);
+        columns[start] = ":START_ID".to_owned();
+        columns[end] = ":END_ID".to_owned();
+        if let Some(index) = type_column {
+            columns[index] = ":TYPE".to_owned();
+        }
+        Ok(Header::from(columns))
+    }
+}
+
+/// Returns whether a header names the ends of relationships, by their roles or by usual names.
+pub(in crate::load) fn has_ends(header: &Header) -> bool {
+    header::has_ids(header) || ends(header).is_some()
+}
+
+fn ends(header: &Header) -> Option<[usize; 2]> {
+    END_SUFFIXES.iter().find_map(|suffix| {
+        let find = |name: &str| first_of(header, &[&format!("{name}{suffix}")]);
+        ENDS.iter().find_map(|[start, end]| Some([find(start)?, find(end)?]))
+    })
+}
+
+/// Returns the columns so that each is read as a property, except for the row numbers that pandas and R write first.
+fn escaped(header: &Header) -> Vec<String> {
+    let column = |(index, name): (usize, &str)| match name {
+        "" if index == 0 => ":IGNORE".to_owned(),
+        _ if header::is_understood(name) => name.to_owned(),
+        _ => format!("{name}:string"),
+    };
+    header.iter().enumerate().map(column).collect()
+}
+
+fn distinct(columns: &[usize]) -> Result<(), LayoutError> {
+    let repeated = (1..columns.len()).find(|at| columns[..*at].contains(&columns[*at]));
+    repeated.map_or(Ok(()), |at| Err(LayoutError::TwoRoles(columns[at] + 1)))
+}
+
+fn first_named(header: &Header) -> Option<usize> {
+    header.iter().position(|name| !name.is_empty())
+}
+
+fn first_of(header: &Header, names: &[&str]) -> Option<usize> {
+    let position = |name: &&str| header.iter().position(|column| simplified(column) == *name);
+    names.iter().find_map(position)
+}
+
+fn simplified(column: &str) -> String {
+    let name = header::typed_property(0, column).map_or_else(|| column.to_owned(), |typed| typed.key);
+    name.to_lowercase()
+        .replace(|character: char| !character.is_alphanumeric(), "")
+}
+
+/// Finds a column by its name, or by its number from 1 on.
+fn position(header: &Header, name: &str) -> Result<usize, LayoutError> {
+    let numbered = name
+        .parse::<usize>()
+        .ok()
+        .filter(|number| (1..=header.len()).contains(number));
+    let named = header.iter().position(|column| column == name);
+    named
+        .or(numbered.map(|number| number - 1))
+        .ok_or_else(|| LayoutError::NoColumn {
+            column: name.to_owned(),
+            present: listed(header),
+        })
+}
+
+fn listed(header: &Header) -> String {
+    Vec::from_iter(header).join(", ")
+}

@@ -1,0 +1,196 @@
+//! Tables in which each line names its own values: flat JSON Lines, and the edge lists of NetworkX.
+//!
+//! The columns are the keys of all lines, so the whole file is read once to find them.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::io::{self, BufReader, Read};
+
+use csv::StringRecord;
+use kotoba_import::rows::Next;
+use kotoba_proto::v1::Value;
+use kotoba_proto::value::from_json;
+use serde::Deserializer;
+use serde::de::{MapAccess, Visitor};
+use serde_json::Value as Json;
+
+use super::edge_list::{self, ENDS};
+use super::error::RowError;
+use super::field::warning::has_large_integer;
+use super::parquet::parts::ColumnUse;
+use super::parquet::{Cell, names_in, plain_text};
+use super::table::Header;
+
+const MAX_KEYS: usize = 65_536;
+
+/// The keys and values of a line, in their written order.
+type Entries = Vec<(String, Json)>;
+
+/// How a line is written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum RecordSyntax {
+    Json,
+    /// Two ids are followed by a dictionary of Python.
+    NetworkX,
+}
+
+pub(super) struct RecordRows {
+    text: BufReader<Box<dyn Read + Send>>,
+    syntax: RecordSyntax,
+    positions: BTreeMap<String, usize>,
+    /// How the load uses columns, by their positions.
+    pub uses: BTreeMap<usize, ColumnUse>,
+    line: Vec<u8>,
+    number: u64,
+    /// The cells of the last row.
+    pub cells: Vec<Cell>,
+    /// Why the last line is not a record.
+    pub problem: Option<RowError>,
+}
+
+impl RecordRows {
+    pub(super) fn new(text: Box<dyn Read + Send>, syntax: RecordSyntax, header: &Header) -> Self {
+        RecordRows {
+            text: BufReader::new(text),
+            syntax,
+            positions: header.iter().map(str::to_owned).zip(0..).collect(),
+            uses: BTreeMap::new(),
+            line: Vec::new(),
+            number: 0,
+            cells: Vec::new(),
+            problem: None,
+        }
+    }
+
+    /// Reads all lines, and returns the header with their new keys added.
+    pub(super) fn extend_header(mut self, mut header: Header) -> io::Result<Header> {
+        while let Some(entries) = self.next_entries()? {
+            for (key, _) in entries.unwrap_or_default() {
+                self.positions.entry(key).or_insert_with_key(|key| {
+                    header.push_field(key);
+                    header.len() - 1
+                });
+            }
+            if header.len() > MAX_KEYS {
+                return Err(io::Error::other(format!("the lines have more than {MAX_KEYS} keys")));
+            }
+        }
+        Ok(header)
+    }
+
+    /// Fills the record with the texts of those cells that can be an id, a label or a type.
+    pub(super) fn next(&mut self, record: &mut StringRecord) -> io::Result<Next> {
+        let Some(entries) = self.next_entries()? else {
+            return Ok(Next::End);
+        };
+        self.cells.clear();
+        self.cells.resize(self.positions.len(), Ok(Value::null()));
+        self.problem = entries.as_ref().err().cloned().map(RowError::Entity);
+        for (key, json) in entries.unwrap_or_default() {
+            let changed = || io::Error::other("the file was changed during the load");
+            self.cells[*self.positions.get(&key).ok_or_else(changed)?] = Ok(from_json(json));
+        }
+        record.clear();
+        for (position, value) in self.cells.iter().flatten().enumerate() {
+            let text = match self.uses.get(&position) {
+                Some(used @ (ColumnUse::Labels | ColumnUse::Type)) => {
+                    let names = names_in(&self.cells[position], *used);
+                    names
+                        .map_err(|problem| self.problem = Some(RowError::Entity(problem)))
+                        .ok()
+                }
+                Some(ColumnUse::Number) | None => plain_text(value),
+            };
+            record.push_field(&text.unwrap_or_default());
+        }
+        Ok(Next::Row { line: self.number })
+    }
+
+    fn next_entries(&mut self) -> io::Result<Option<Result<Entries, String>>> {
+        while edge_list::read_line(&mut self.text, &mut self.line)? {
+            self.number += 1;
+            let line = self.line.trim_ascii();
+            match self.syntax {
+                _ if line.is_empty() => {}
+                RecordSyntax::Json => return Ok(Some(json_entries(line))),
+                RecordSyntax::NetworkX if edge_list::is_comment(line) => {}
+                RecordSyntax::NetworkX => return Ok(Some(networkx_entries(line))),
+            }
+        }
+        Ok(None)
+    }
+}
+
+fn json_entries(line: &[u8]) -> Result<Entries, String> {
+    if has_large_integer(line) {
+        return Err("an integer has more than 64 bits: write it as a string".to_owned());
+    }
+    let mut json = serde_json::Deserializer::from_slice(line);
+    let entries = json
+        .deserialize_map(InOrder)
+        .and_then(|entries| json.end().map(|()| entries));
+    entries.map_err(|error| format!("the line is not a JSON object: {error}"))
+}
+
+/// Reads an object without sorting its keys, because the first column may be the id.
+struct InOrder;
+
+impl<'de> Visitor<'de> for InOrder {
+    type Value = Entries;
+
+    fn expecting(&self, formatter: &mut fmt::Formatter) -> fmt::Result {
+        formatter.write_str("an object")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut object: A) -> Result<Entries, A::Error> {
+        std::iter::from_fn(|| object.next_entry().transpose()).collect()
+    }
+}
+
+fn networkx_entries(line: &[u8]) -> Result<Entries, String> {
+    let line = str::from_utf8(line).map_err(|_| RowError::NotUtf8.to_string())?;
+    let (ends, dictionary) = line.split_at(line.find('{').unwrap_or(line.len()));
+    let ends = Vec::from_iter(ends.split_ascii_whitespace());
+    let entries = json_entries(python_as_json(dictionary).as_bytes()).ok();
+    let Some(mut entries) = entries.filter(|_| ends.len() == ENDS.len()) else {
+        return Err("the line is not two ids without blanks and a dictionary of plain values".to_owned());
+    };
+    for (key, id) in ENDS.into_iter().zip(ends) {
+        if entries.iter().any(|(own, _)| own == key) {
+            return Err(format!(
+                "the dictionary has the key {key:?}, which is the name of an end"
+            ));
+        }
+        entries.push((key.to_owned(), id.into()));
+    }
+    Ok(entries)
+}
+
+/// Rewrites the quotes and the constants of a Python literal. Whatever else JSON lacks stays, and is refused later.
+fn python_as_json(mut rest: &str) -> String {
+    let mut json = String::new();
+    let constants = |text: &str| {
+        text.replace("True", "true")
+            .replace("False", "false")
+            .replace("None", "null")
+    };
+    while let Some(opening) = rest.find(['\'', '"']) {
+        json += &constants(&rest[..opening]);
+        json.push('"');
+        let mut characters = rest[opening..].chars();
+        let quote = characters.next();
+        while let Some(character) = characters.next().filter(|character| Some(*character) != quote) {
+            match character {
+                '"' => json += "\\\"",
+                '\\' => match characters.next() {
+                    Some('\'') => json.push('\''),
+                    escaped => json.extend(['\\'].into_iter().chain(escaped)),
+                },
+                other => json.push(other),
+            }
+        }
+        json.push('"');
+        rest = characters.as_str();
+    }
+    json + &constants(rest)
+}

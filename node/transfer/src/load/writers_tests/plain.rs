@@ -1,0 +1,172 @@
+//! Edge lists, plain tables, folders of parts and JSON Lines.
+
+use super::*;
+
+async fn of_files(contents: &[(&str, &str)], command: &str) -> Result<Loaded, String> {
+    load_in(files(contents).path(), command).await
+}
+
+/// Returns the graph as one text, or the error.
+async fn outcome(content: &str, command: &str) -> String {
+    text(content, command)
+        .await
+        .map_or_else(|error| error, |loaded| loaded.graph.join("; "))
+}
+
+#[tokio::test]
+async fn an_edge_list_creates_its_nodes() {
+    for (content, expected) in [
+        ("# a, \"b\n% c\n1 2\n", "Node id=1; Node id=2; -RELATED->"),
+        (" 1 \t 2  0.5 \r\n", "Node id=1; Node id=2; -RELATED-> weight=0.5"),
+        ("1 1\n# late\n1 1 7\n", "Node id=1; -RELATED->; -RELATED-> weight=7"),
+        ("1\t1\n1 1\n", "Node id=1; -RELATED->; -RELATED->"),
+        ("7 007\n", r#"Node id="007"; Node id="7"; -RELATED->"#),
+        ("New York\tOslo\n", r#"Node id="New York"; Node id="Oslo"; -RELATED->"#),
+        ("\"a b\" c\n", r#"Node id="a b"; Node id="c"; -RELATED->"#),
+        ("a b km\n1 2 3\n", "Node id=1; Node id=2; -RELATED-> km=3"),
+        (",source,target\n0,1,2\n", "Node id=1; Node id=2; -RELATED->"),
+        (
+            "1 2 {'n': \"it's\", 'ok': True}\n",
+            r#"Node id=1; Node id=2; -RELATED-> n="it's" ok=true"#,
+        ),
+        (
+            "%%MatrixMarket matrix coordinate\n9 9 1\n1 2\n",
+            "Node id=1; Node id=2; -RELATED->",
+        ),
+    ] {
+        assert_eq!(outcome(content, "--edge-list @f").await, expected, "{content:?}");
+    }
+    let named = outcome("1 2\n", "--edge-list @f=KNOWS --node-label Person").await;
+    assert_eq!(named, "Person id=1; Person id=2; -KNOWS->");
+}
+
+#[tokio::test]
+async fn a_skipped_row_of_an_edge_list_creates_no_nodes() {
+    let folder = files(&[("f", "1 2\n3 4 far\n5\n")]);
+    let memory = Memory::default();
+    let plan = plan_in(folder.path(), "--edge-list @f").unwrap();
+    pipeline(&memory, 100, 2).run(plan).await.unwrap();
+    assert_eq!((memory.nodes().len(), memory.edges().len()), (2, 1));
+}
+
+#[tokio::test]
+async fn missing_nodes_are_like_those_of_the_table() {
+    let tables = [
+        ("n", "key:ID{id-type:int}\n1\n"),
+        ("r", ":START_ID,:END_ID\n1,2\n"),
+        ("x", ":START_ID,:END_ID\n1,02\n"),
+    ];
+    let loaded = of_files(&tables, "--nodes @n=P --relationships @r=R --create-missing-nodes").await;
+    assert_eq!(loaded.unwrap().graph, ["P key=1", "P key=2", "-R->"]);
+    let refused = of_files(&tables, "--nodes @n=P --relationships @x=R --create-missing-nodes").await;
+    assert!(refused.unwrap_err().contains("cannot create the node \"02\""));
+}
+
+#[tokio::test]
+async fn the_roles_of_plain_tables_are_guessed_or_given() {
+    let tables = [
+        ("n.csv", "name,Id\nAda,1\n"),
+        ("r.csv", "Source,Target,Type,weight\n1,1,Directed,2\n"),
+        ("named", "kind,a,b\nLIKES,Ada,Ada\n"),
+    ];
+    let guessed = of_files(&tables, "@").await.unwrap();
+    assert_eq!(
+        guessed.graph,
+        [r#"Node Id=1 name="Ada""#, r#"-RELATED-> Type="Directed" weight=2"#]
+    );
+    guessed.assert_says(&[r#""Id" is the id"#, r#""Source" is the start"#]);
+    let roles = "--id-column name --start-column a --end-column 3 --type-column kind";
+    let given = of_files(&tables, &format!("--nodes @n.csv=P --relationships @named {roles}")).await;
+    assert_eq!(given.unwrap().graph, [r#"P Id=1 name="Ada""#, "-LIKES->"]);
+    let alone = of_files(&tables, "--nodes @n.csv=P").await;
+    assert_eq!(alone.unwrap().graph, [r#"P Id="1" name="Ada""#]);
+}
+
+#[test]
+fn a_guessed_type_fits_every_value() {
+    let late = "1\n".repeat(20_000) + "x";
+    for (values, expected) in [
+        ("1\n-2", "int"),
+        ("1\n2.5\n1e-05", "float"),
+        ("True\nfalse", "bool"),
+        ("2024-02-29", "date"),
+        ("2024-02-29 10:00:00", "localdatetime"),
+        ("2024-02-29T10:00:00Z", "datetime"),
+        ("2023-02-29", "string"),
+        ("1\n01067", "string"),
+        ("+49", "string"),
+        ("12E3", "string"),
+        ("99999999999999999999", "string"),
+        ("9007199254740993\n0.5", "string"),
+        (&late, "string"),
+    ] {
+        let folder = files(&[("f", &format!("v\n{values}\n"))]);
+        let plan = plan_in(folder.path(), "--nodes @f --guess-types").unwrap();
+        assert_eq!(preview::records(&plan)[0].to_json()["type"], expected, "{values:.30}");
+    }
+}
+
+#[tokio::test]
+async fn a_folder_of_spark_is_one_table() {
+    let mut parts = vec![
+        ("_SUCCESS", ""),
+        ("part-0.csv", ""),
+        ("part-1.csv", "id,s\n1,\"a \\\"b\\\"\"\n"),
+        ("part-2.csv", "id,s\nx,c\n"),
+    ];
+    let loaded = of_files(&parts, "@ --backslash-escapes").await.unwrap();
+    assert_eq!(loaded.graph, [r#"Node id="1" s="a \"b\"""#, r#"Node id="x" s="c""#]);
+    assert!(
+        of_files(&parts, "--nodes @=P")
+            .await
+            .unwrap_err()
+            .contains("--backslash-escapes")
+    );
+    parts.push(("part-3.csv", "other,columns\n"));
+    assert!(
+        of_files(&parts, "--nodes @=P")
+            .await
+            .unwrap_err()
+            .contains("the same header")
+    );
+}
+
+#[tokio::test]
+async fn json_lines_keep_their_types_and_their_late_keys() {
+    let lines = "{\"id\":1,\"zip\":\"7\"}\n{\"id\":2,\"at\":{\"x\":0.5},\"l\":[\"A\",\"B\"]}\n";
+    let flat = outcome(lines, "@f --flatten --label-column l").await;
+    assert_eq!(flat, r#"A+B at.x=0.5 id=2; id=1 zip="7""#);
+    text(lines, "@f").await.unwrap().assert_says(&["--flatten"]);
+    let tables = [("n", "{\"name\":\"a\",\"age\":1}\n"), ("r", "a a\n")];
+    let loaded = of_files(&tables, "--nodes @n=P --edge-list @r").await.unwrap();
+    loaded.assert_says(&[r#""name" is the id"#]);
+}
+
+#[tokio::test]
+async fn a_refusal_names_its_cause() {
+    for (content, command, expected) in [
+        ("a b\nNew York c\n", "--edge-list @f", "f:2: column \"weight\""),
+        ("1\t2\t3\n1\t\t3\n", "--edge-list @f", "f:2: the id is empty"),
+        ("a,b\n1,2\n", "--relationships @f", "--start-column"),
+        (":ID\n1\n", "@f --id-column a", "apply only to tables of nodes"),
+        (":ID\n1\n", "@f --node-label A", "applies to none"),
+        (
+            ":ID\n1\n",
+            "@f --create-missing-nodes",
+            "applies only to tables of relationships",
+        ),
+        (":ID\n1\n", "@f --flatten", "applies only to Parquet"),
+        (":ID,schema:name\n", "@f", "write schema:name:string"),
+        ("{\"id\":1}\n[]\n", "@f", "f:2: the line is not a JSON object"),
+        ("{\"id\":true}\n", "@f", "neither a string nor an integer"),
+        ("{\"id\":1,\"a.b\":1,\"a\":{\"b\":2}}\n", "@f --flatten", "two values"),
+        ("// movies\nCREATE (:A)\n", "@f", "a Cypher script"),
+        ("graph [\n", "@f", "is GML"),
+        ("*Vertices 3\n", "@f", "Pajek"),
+        ("ARROW1\0\0", "@f", "Arrow"),
+        ("", "s3://bucket/x.parquet", "only local files"),
+    ] {
+        let outcome = outcome(content, command).await;
+        assert!(outcome.contains(expected), "{content:?}: {outcome}");
+    }
+}

@@ -44,7 +44,8 @@ A statement ends with ; and may have several lines.
   :schema                labels, types and indexes
   :source FILE           run a file, up to its first error
   :use [NAME]            choose a database, or the home database again
-  :exit                  leave; Ctrl-D does the same
+  :help                  show this text; help does the same
+  :exit                  leave; exit and Ctrl-D do the same
 
   Tab completes. Up and Down go through the history, and Ctrl-R searches it.
   Ctrl-C cancels the running statement, or clears the input.
@@ -64,7 +65,7 @@ pub enum Flow {
 pub struct Shell<'a, W> {
     pub session: Session,
     pub parameters: Metadata,
-    /// Since the names for completion were read.
+    /// Since the names for completion and for the prompt were read.
     pub has_written: bool,
     output: &'a mut Output<W>,
     nesting: usize,

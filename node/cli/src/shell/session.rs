@@ -99,6 +99,19 @@ impl Session {
         self.addresses.first().map(String::as_str)
     }
 
+    /// Returns the name of the chosen database, or else that of the home database if the member reports it.
+    pub async fn database_name(&mut self) -> Option<String> {
+        if self.database.is_some() {
+            return self.database.clone();
+        }
+        // The user's next statement reports any failure.
+        let summary = self.run("RETURN 1", &Metadata::new(), map([]), &mut Vec::new()).await;
+        match summary.ok()?.remove("db")? {
+            Value::String(name) => Some(name),
+            _ => None,
+        }
+    }
+
     /// Gives the summary. `extra` is that of Bolt's RUN.
     pub async fn run(
         &mut self,

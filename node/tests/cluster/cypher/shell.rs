@@ -120,9 +120,13 @@ fn at_a_terminal_it_completes_interrupts_keeps_transactions_whole_and_goes_on_at
         let first = cluster.host(1).addresses.client.to_string();
         let program = ["env", &state, env!("CARGO_BIN_EXE_kotoba"), "shell", "-c", &first];
         terminal.tmux(&[&["new-session", "-d", "-x", "60", "-y", "40"][..], &program].concat());
-        terminal.shows("Connected", "kotoba>").await;
+        terminal.shows("Connected", "kotoba:neo4j>").await;
         terminal
-            .enter("CREATE (:Person {name: 'Ada\\u001b[2J'});", "1 node created", "kotoba>")
+            .enter(
+                "CREATE (:Person {name: 'Ada\\u001b[2J'});",
+                "1 node created",
+                "kotoba:neo4j>",
+            )
             .await;
 
         terminal.tmux(&["send-keys", "MATCH (p:Per", "Tab"]);
@@ -134,7 +138,7 @@ fn at_a_terminal_it_completes_interrupts_keeps_transactions_whole_and_goes_on_at
             "RETURN p.name, range(1, 30) AS long; ",
             "Enter",
         ]);
-        let screen = terminal.shows("1 row, ", "kotoba>").await;
+        let screen = terminal.shows("1 row, ", "kotoba:neo4j>").await;
         assert!(
             screen.contains("Ada\\u{1b}[2J │ [1, 2,") && screen.contains("             │ 1"),
             "{screen}"
@@ -145,29 +149,67 @@ fn at_a_terminal_it_completes_interrupts_keeps_transactions_whole_and_goes_on_at
         let budget = cluster.host(1).process.admission.long_queries.clone();
         assert!(becomes(|| budget.usage().used > 0, PATIENCE).await);
         terminal.tmux(&["send-keys", "C-c"]);
-        terminal.shows("interrupted", "kotoba>").await;
+        terminal.shows("interrupted", "kotoba:neo4j>").await;
         assert!(becomes(|| budget.usage().used == 0, Duration::from_secs(5)).await);
 
-        terminal.enter(":begin", "", "kotoba*>").await;
-        terminal.enter("CREATE (:Lost);", "1 node created", "kotoba*>").await;
-        terminal.enter("RETURN 1 / 0;", "ArithmeticError", "kotoba!>").await;
+        terminal.enter(":begin", "", "kotoba:neo4j*>").await;
         terminal
-            .enter("CREATE (:Lost);", "end it with :rollback", "kotoba!>")
+            .enter("CREATE (:Lost);", "1 node created", "kotoba:neo4j*>")
             .await;
-        terminal.enter(":commit", "rolled back", "kotoba>").await;
+        terminal
+            .enter("RETURN 1 / 0;", "ArithmeticError", "kotoba:neo4j!>")
+            .await;
+        terminal
+            .enter("CREATE (:Lost);", "end it with :rollback", "kotoba:neo4j!>")
+            .await;
+        terminal.enter(":commit", "rolled back", "kotoba:neo4j>").await;
 
         cluster.lead_all_from(2).await;
         cluster.stop(1).await;
         let screen = terminal
-            .enter("MATCH (n) RETURN count(n) AS c;", "now connected to", "kotoba>")
+            .enter("MATCH (n) RETURN count(n) AS c;", "now connected to", "kotoba:neo4j>")
             .await;
         assert!(screen.contains("c\n─\n1\n"), "{screen}");
         terminal.tmux(&["send-keys", "Up", "Up"]);
-        terminal.shows("", "kotoba> :commit").await;
+        terminal.shows("", "kotoba:neo4j> :commit").await;
         assert!(
             std::fs::read_to_string(folder.path().join("kotoba/history"))
                 .unwrap()
                 .contains("CREATE (:Lost);")
         );
+    });
+}
+
+#[test]
+fn the_prompt_shows_the_database_and_an_unfinished_statement_and_takes_help_as_a_word() {
+    if Command::new("tmux").arg("-V").output().is_err() {
+        return kotoba_testing::missing("tmux is not installed");
+    }
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let folder = tempfile::tempdir().unwrap();
+        let terminal = Terminal(folder.path().join("tmux"));
+        let state = format!("XDG_STATE_HOME={}", folder.path().display());
+        let bolt = cluster.bolt(1).to_string();
+        let program = ["env", &state, env!("CARGO_BIN_EXE_kotoba"), "shell", "--bolt", &bolt];
+        terminal.tmux(&[&["new-session", "-d", "-x", "100", "-y", "40"][..], &program].concat());
+        terminal.shows("Connected", "kotoba:neo4j>").await;
+        terminal.enter("help", "open a transaction", "kotoba:neo4j>").await;
+
+        terminal.enter("CREATE DATABASE sales WAIT;", "", "kotoba:neo4j>").await;
+        terminal.enter(":use sales", "", "kotoba:sales>").await;
+        terminal
+            .enter(":use missing", "DatabaseNotFound", "kotoba:sales>")
+            .await;
+
+        terminal.enter("WITH 42 AS help RETURN", "\n...> ", "Ctrl-C").await;
+        // Inside a statement, the word is a name.
+        terminal.tmux(&["send-keys", "help", "Enter"]);
+        terminal.shows("\nhelp\n...> ", "Ctrl-C").await;
+        terminal.tmux(&["send-keys", "; ", "Enter"]);
+        let screen = terminal.shows("\n42\n", "kotoba:sales>").await;
+        assert!(!screen.contains("...>"), "{screen}");
+
+        terminal.enter(":use", "", "kotoba:neo4j>").await;
     });
 }

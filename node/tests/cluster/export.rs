@@ -381,3 +381,96 @@ fn a_label_that_looks_like_a_list_of_labels_returns_unchanged() {
         }
     });
 }
+
+/// Returns whether GraphML has a type for a value of [`awkward_values`].
+fn has_type_in_graphml(value: &Value) -> bool {
+    match value.kind.as_ref().unwrap() {
+        Kind::List(list) => list.values.iter().all(has_type_in_graphml),
+        Kind::Boolean(_) | Kind::Integer(_) | Kind::Float(_) | Kind::String(_) | Kind::Bytes(_) => true,
+        _ => false,
+    }
+}
+
+#[test]
+fn graphml_loads_back_as_the_same_graph() {
+    run(async {
+        let source = Cluster::of(1).await;
+        let folder = tempfile::tempdir().unwrap();
+        let client = source.client();
+        let bare = client.execute_operation(node(&[], Properties::new())).await.unwrap().id;
+        let mut values = awkward_values();
+        values.retain(|value| has_type_in_graphml(value) && value.as_str() != Some("a\u{0}b"));
+        values.extend(["<a>&amp;]]>", ":A <&>:B", "IS \"ODD\"\n"].map(Value::from));
+        values.push(Value::list([f64::INFINITY.into(), (-0.0).into()]));
+        for value in values {
+            // Most of these names have a meaning of their own in APOC's or TinkerPop's files.
+            let names = ["id", "label", "labels", "labelV", "labelE", "TYPE", "a\t\"<b>\""];
+            let properties = Properties::from(names.map(|name| (name.to_owned(), value.clone())));
+            let made = client
+                .execute_operation(node(&["A <&>", "B"], properties.clone()))
+                .await;
+            let edge = CreateEdge {
+                r#type: "IS \"ODD\"\n".to_owned(),
+                source: Some(NodeRef::id(made.unwrap().id)),
+                target: Some(NodeRef::id(bare)),
+                properties,
+            };
+            client.execute_operation(edge).await.unwrap();
+        }
+        let (_, said) = export(&source, folder.path(), &["--format", "graphml"]).await;
+        assert!(!said.contains("written as strings"), "{said}");
+
+        let target = Cluster::of(1).await;
+        let loaded = ended(kotoba(&target, folder.path(), ["load", "out/graph.graphml"])).await;
+        assert!(loaded.status.success(), "{}", stderr(&loaded));
+        assert_eq!(content(&target.client()).await, content(&client).await);
+    });
+}
+
+#[test]
+fn what_graphml_cannot_hold_is_refused_or_reported() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let folder = tempfile::tempdir().unwrap();
+        let client = cluster.client();
+        let out = folder.path().join("out");
+        for (odd, place, cause) in [
+            (create_node("A:B", []), "the label \"A:B\"", "colons"),
+            (
+                create_node("A", [("text", "a\u{0}b".into())]),
+                "the property \"text\"",
+                "U+0000",
+            ),
+            (
+                create_node("A", [("a\u{ffff}", 1.into())]),
+                "the name of the property",
+                "U+FFFF",
+            ),
+        ] {
+            let id = client.execute_operation(odd).await.unwrap().id;
+            let output = ended(kotoba(
+                &cluster,
+                folder.path(),
+                ["export", "out", "--format", "graphml"],
+            ))
+            .await;
+            let said = stderr(&output);
+            assert!(
+                !output.status.success() && said.contains(place) && said.contains(cause),
+                "{said}"
+            );
+            assert_eq!(std::fs::read_dir(&out).unwrap().count(), 0);
+            let deletion = kotoba_harness::graph::delete_node(id, false);
+            client.execute_operation(deletion).await.unwrap();
+        }
+        let dated = create_node("A", [("when", Kind::Date(0).into())]);
+        client.execute_operation(dated).await.unwrap();
+        let (_, said) = export(&cluster, folder.path(), &["--format", "graphml"]).await;
+        assert!(
+            said.contains("lacks their types: 1, such as the property \"when\""),
+            "{said}"
+        );
+        let written = std::fs::read_to_string(out.join("graph.graphml")).unwrap();
+        assert!(written.contains(">1970-01-01</data>"), "{written}");
+    });
+}

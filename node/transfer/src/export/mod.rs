@@ -3,9 +3,11 @@
 mod csv;
 mod field;
 mod folder;
+mod graphml;
 mod parquet;
 mod schema;
 mod tables;
+mod tally;
 
 use std::io::{self, BufWriter, Stdout, Write};
 use std::path::PathBuf;
@@ -13,6 +15,7 @@ use std::path::PathBuf;
 use clap::{Args, ValueEnum};
 use folder::Folder;
 use futures::future::LocalBoxFuture;
+use graphml::GraphMl;
 use kotoba_proto::v1::Row;
 use tables::{TableFormat, Tables};
 
@@ -32,6 +35,7 @@ Examples:
   kotoba export graph/                    CSV with neo4j-admin's headers; `kotoba load graph/` reads it
   kotoba export graph/ --format parquet   the same tables for Spark, pandas and DuckDB
   kotoba export graph/ --format jsonl     one JSON object per line, with ids and content ids
+  kotoba export graph/ --format graphml   one file for Gephi and NetworkX
   kotoba export graph/ --as-of 4000127")]
 pub struct ExportArgs {
     /// Folder to write to; it must be empty or not exist yet
@@ -42,9 +46,9 @@ pub struct ExportArgs {
 }
 
 impl ExportArgs {
-    /// JSON Lines has lists and strings in place of vectors and UUIDs.
+    /// JSON Lines and GraphML have lists and strings in place of vectors and UUIDs.
     pub fn keeps_types(&self) -> bool {
-        !matches!(self.format, FileFormat::Jsonl)
+        !matches!(self.format, FileFormat::Jsonl | FileFormat::Graphml)
     }
 }
 
@@ -56,6 +60,15 @@ enum FileFormat {
     Parquet,
     /// nodes.jsonl and relationships.jsonl
     Jsonl,
+    /// graph.graphml, with typed keys
+    Graphml,
+}
+
+/// What remains to be written after the graph has been read.
+enum Pending {
+    Nothing,
+    Tables(Tables),
+    GraphMl(GraphMl),
 }
 
 /// Runs the command. The future is boxed so that it is compiled in this crate.
@@ -86,14 +99,18 @@ async fn export(args: &ExportArgs, client: &ClientArgs, bar: Bar) -> Result<Reco
     let read = read_all(args.format, &mut scan, &folder).await;
     let snapshot = scan.snapshot;
     scan.end().await;
-    let (counts, mut tables) = read?;
-    if let Some(tables) = &mut tables {
-        tables.write(&folder, &bar)?;
-    }
+    let (counts, pending) = read?;
+    let (remarks, neo4j_command) = match pending {
+        Pending::Nothing => (Vec::new(), None),
+        Pending::Tables(mut tables) => {
+            tables.write(&folder, &bar)?;
+            (tables.remarks(), tables.neo4j_command())
+        }
+        Pending::GraphMl(graph) => (Vec::from_iter(graph.finish(&folder)?), None),
+    };
     let files = folder.finish()?;
     drop(bar);
-    tables.iter().flat_map(Tables::remarks).for_each(note);
-    let neo4j_command = tables.as_ref().and_then(Tables::neo4j_command);
+    remarks.into_iter().for_each(note);
     if let Some(command) = neo4j_command.as_ref().filter(|_| client.output == Format::Table) {
         note(format!(
             "Neo4j imports these files with this command, in their folder:\n  {command}"
@@ -107,12 +124,8 @@ async fn export(args: &ExportArgs, client: &ClientArgs, bar: Bar) -> Result<Reco
         .json_only("neo4j_admin_command", neo4j_command))
 }
 
-/// Returns the numbers of nodes and of relationships, and the tables that are still to be written.
-async fn read_all(
-    format: FileFormat,
-    scan: &mut Scan<'_>,
-    folder: &Folder,
-) -> Result<(Vec<u64>, Option<Tables>), CliError> {
+/// Returns the numbers of nodes and of relationships, and what is still to be written.
+async fn read_all(format: FileFormat, scan: &mut Scan<'_>, folder: &Folder) -> Result<(Vec<u64>, Pending), CliError> {
     let mut counts = Vec::new();
     let mut tables = match format {
         FileFormat::Csv => Tables::new(TableFormat::Csv, folder)?,
@@ -123,13 +136,20 @@ async fn read_all(
                 counts.push(scan.each(entities, |row| write_line(&mut file, row)).await?);
                 folder::close(file)?;
             }
-            return Ok((counts, None));
+            return Ok((counts, Pending::Nothing));
+        }
+        FileFormat::Graphml => {
+            let mut graph = GraphMl::new(folder)?;
+            for entities in Entities::BOTH {
+                counts.push(scan.each(entities, |row| graph.add(row)).await?);
+            }
+            return Ok((counts, Pending::GraphMl(graph)));
         }
     };
     for entities in Entities::BOTH {
         counts.push(scan.each(entities, |row| tables.add(row)).await?);
     }
-    Ok((counts, Some(tables)))
+    Ok((counts, Pending::Tables(tables)))
 }
 
 fn write_line(file: &mut impl Write, row: Row) -> Result<(), CliError> {

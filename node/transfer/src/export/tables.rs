@@ -16,6 +16,7 @@ use super::csv::{CsvFile, SAFE_SEPARATOR_NAME};
 use super::field::{ColumnType, Field, SAFE_SEPARATOR, USUAL_SEPARATOR};
 use super::folder::Folder;
 use super::parquet::{ParquetFile, native_type};
+use super::tally::Tally;
 use crate::load::read_back;
 use crate::scan::Entities;
 use kotoba_terminal::entity::unknown_row;
@@ -59,10 +60,6 @@ pub(super) struct Column {
     pub column_type: ColumnType,
     is_verbatim: bool,
 }
-
-/// The number of some values, and where the first of them is.
-#[derive(Default)]
-struct Tally(Option<(u64, String)>);
 
 pub(super) struct Tables {
     format: TableFormat,
@@ -375,17 +372,6 @@ impl Spooled {
             .map(|(_, bytes)| bytes.len())
             .chain(self.names.iter().map(String::len));
         size_of::<Self>() + lengths.map(|length| length + ALLOCATION_BYTES).sum::<usize>()
-    }
-}
-
-impl Tally {
-    fn add(&mut self, place: impl Fn() -> String) {
-        self.0.get_or_insert_with(|| (0, place())).0 += 1;
-    }
-
-    fn remark(&self, what: &str) -> Option<String> {
-        let (count, first) = self.0.as_ref()?;
-        Some(format!("{what}: {count}, such as {first}"))
     }
 }
 

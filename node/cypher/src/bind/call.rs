@@ -101,7 +101,7 @@ impl<'a> Binder<'a> {
             outputs: builtin.output_names().map(str::to_owned).collect(),
             origin: Origin::Builtin(builtin),
         };
-        let message = || format!("ProcedureNotFound: there is no procedure {}", quoted(&name.text));
+        let message = || missing_procedure_message(&name.text);
         let found = given.or_else(|| Builtin::procedure(&name.text).map(builtin));
         found.ok_or_else(|| ErrorKind::ProcedureNotFound.error(message()).at(name.at.0))
     }
@@ -273,4 +273,16 @@ impl<'a> Binder<'a> {
             call.procedure.at,
         )
     }
+}
+
+/// Returns the message for a procedure that does not exist. It names the replacement for those of APOC that read files.
+fn missing_procedure_message(name: &str) -> String {
+    let advice = match name.to_ascii_lowercase().as_str() {
+        "apoc.import.graphml" | "apoc.import.csv" | "apoc.import.json" => {
+            ": load the file with the command kotoba load"
+        }
+        "apoc.load.csv" => ": write LOAD CSV WITH HEADERS FROM 'file:///NAME' AS row",
+        _ => "",
+    };
+    format!("ProcedureNotFound: there is no procedure {}{advice}", quoted(name))
 }

@@ -17,6 +17,7 @@ mod limits;
 mod lists;
 mod local;
 mod memory;
+mod older_scripts;
 mod paging;
 mod plans;
 mod pruning;

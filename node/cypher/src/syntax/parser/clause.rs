@@ -12,6 +12,7 @@ use crate::syntax::tree::{
 impl Parser<'_> {
     pub(super) fn clauses(&mut self) -> Result<Vec<Clause>> {
         self.use_clause()?;
+        self.refuse_periodic_commit()?;
         let mut clauses = Vec::new();
         loop {
             let at = self.place();

@@ -10,6 +10,7 @@ mod pattern;
 mod privileges;
 mod projection;
 mod query;
+mod removed;
 mod schema;
 mod show;
 mod transactions;

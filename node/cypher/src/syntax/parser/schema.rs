@@ -43,6 +43,7 @@ impl Parser<'_> {
             if !is_constraint {
                 self.expect("INDEX")?;
             }
+            self.refuse_drop_by_definition(is_constraint)?;
             Command::Drop {
                 name: self.name_argument()?,
                 is_constraint,
@@ -94,8 +95,10 @@ impl Parser<'_> {
     fn create_rule(&mut self, index: Option<Kind>) -> Result<Command> {
         let name = self.rule_name()?;
         let if_not_exists = self.eat("IF NOT EXISTS");
+        self.refuse_old_definition(index.is_none())?;
         self.expect("FOR")?;
         let (variable, label, of_edges) = self.subject(None)?;
+        self.refuse_old_definition(index.is_none())?;
         self.expect(if index.is_some() { "ON" } else { "REQUIRE" })?;
         let property = |this: &mut Self| this.property_of(&variable);
         let properties = if self.eat("(") {

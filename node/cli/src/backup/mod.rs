@@ -113,6 +113,7 @@ pub(super) async fn run_restore(
 ) -> Result<(), CliError> {
     let shown = Shown::new(output.format);
     let restored = async {
+        kotoba_transfer::migrate::refuse_dump(Path::new(&args.store.store))?;
         let (store, cluster) = (
             open(&args.store, client, false, &shown).await?,
             connect(client, &args.store).await?,

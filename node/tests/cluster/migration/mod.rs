@@ -240,3 +240,29 @@ fn nothing_is_written_if_a_value_an_index_or_an_option_is_in_the_way() {
         );
     });
 }
+
+#[test]
+fn load_migrate_and_restore_give_the_same_advice_for_a_dump() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let folder = tempfile::tempdir().unwrap();
+        let refusal = async |arguments: &[&str]| {
+            let output = ended(kotoba(&cluster, folder.path(), arguments.to_vec())).await;
+            assert!(!output.status.success());
+            stderr(&output)
+        };
+        for (name, beginning) in [
+            ("five", b"DZV1\x28\xb5\x2f\xfd"),
+            ("four.dump", b"\x28\xb5\x2f\xfd\0\0\0\0"),
+            ("three.dump", b"\x1f\x8b\x08\0\0\0\0\0"),
+        ] {
+            std::fs::write(folder.path().join(name), beginning).unwrap();
+            let advice = refusal(&["load", name]).await.replace("kotoba: load: ", "kotoba: ");
+            assert_says(&advice, &["a dump or a backup of Neo4j"]);
+            assert_eq!(refusal(&["migrate", "--from", name]).await, advice);
+            assert_eq!(refusal(&["restore", name]).await, advice);
+        }
+        std::fs::create_dir(folder.path().join("own.backup")).unwrap();
+        assert!(!refusal(&["restore", "own.backup"]).await.contains("Neo4j"));
+    });
+}

@@ -5,6 +5,7 @@
 
 mod copy;
 mod digest;
+mod dump;
 mod entity;
 mod neo4j;
 mod schema;
@@ -13,7 +14,7 @@ mod verify;
 mod work_dir;
 
 use std::io::{BufWriter, Stdout, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use clap::Args;
@@ -22,6 +23,7 @@ use kotoba_graph::limits::{Subject, check_name};
 use serde_json::json;
 
 use self::copy::Unsupported;
+pub use self::dump::refuse_dump;
 use self::entity::Adaptation;
 use self::neo4j::{Address, Neo4j};
 use self::schema::Rule;
@@ -142,6 +144,7 @@ impl Migration {
             let checked = check_name(Subject::PropertyKey, property);
             checked.map_err(|error| CliError::Usage(format!("--keep-id: {error}")))?;
         }
+        refuse_dump(Path::new(&args.from))?;
         let address = Address::parse(&args.from).map_err(CliError::Usage)?;
         if args.from_ca.is_some() && !address.has_tls {
             return Err(CliError::Usage(

@@ -92,6 +92,7 @@ impl Member {
             let authorizer = Authorizer::new(process.clone(), metrics.client_connections.max());
             let audit_writer = process.audit.clone().write_lines(process.cancel.clone());
             for_others.spawn(audit_writer.map(Ok));
+            for_others.spawn(metrics.clone().record_history().map(Ok));
             if process.config.security.tls_dir.is_some() {
                 let reloads = cancel
                     .clone()

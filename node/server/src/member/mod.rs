@@ -53,6 +53,7 @@ use crate::member::directory::{Directory, DirectoryError};
 use crate::member::fitness::Fitness;
 use crate::member::identity::{Assignment, Identity, IdentityError};
 use crate::member::runtime::{MemberRuntime, StartError};
+use crate::metrics::History;
 
 /// What a removed member answers to everything.
 const REMOVED: &str =
@@ -120,6 +121,8 @@ pub struct Process {
     marks: Arc<Mutex<Marks>>,
     hearing: Hearing,
     pub fitness: Fitness,
+    /// The samples of the last hour.
+    pub history: History,
     /// Why this disk takes no part in its cluster.
     refused: OnceLock<String>,
     running: OnceCell<OpaqueRuntime>,
@@ -168,6 +171,7 @@ impl Process {
             marks: Arc::new(Mutex::new(marks)),
             hearing: Hearing::default(),
             fitness: Fitness::default(),
+            history: History::default(),
             refused: OnceLock::new(),
             running: OnceCell::new(),
             fatal: Arc::default(),

@@ -9,6 +9,10 @@ use kotoba_state::meta::Catalogue;
 
 use super::{Process, addresses, findings, status};
 use crate::config::Config;
+use crate::metrics::Sample;
+
+/// Exports, projections and copies of databases hold snapshots as backups do, under names that begin with these.
+const OTHER_HOLDS: [&str; 3] = ["export ", "projection-", "(copies)"];
 
 /// Empty where the member has stopped.
 pub async fn of(process: Weak<Process>) -> Properties {
@@ -22,22 +26,32 @@ pub async fn of(process: Weak<Process>) -> Properties {
     let health = findings::check(&status, &process).await;
     let catalogue = running.catalogue.get();
     let members = status.all_members().filter(|one| one.state() != MemberState::Removed);
+    let describe = |one: &MemberStatus| {
+        let mut described = member(one, &catalogue, &process.config);
+        if one.id == status.member_id {
+            described.extend(map([
+                ("samples", list(process.history.samples(), sample)),
+                ("backups", backups(&catalogue, running.clock.now_ms())),
+            ]));
+        }
+        Value::Map(described)
+    };
     map([
         ("clusterId", Value::String(status.cluster_id.clone())),
         ("memberId", number(status.member_id)),
         ("leaderId", member_id(status.leader_member_id)),
         ("isHealthy", health.is_healthy.into()),
         ("findings", list(health.findings, Value::String)),
-        ("members", list(members, |one| member(one, &catalogue, &process.config))),
+        ("members", list(members, describe)),
         ("partitions", list(&status.partitions, partition)),
         ("moves", list(&status.moves, moving)),
     ])
 }
 
-fn member(member: &MemberStatus, catalogue: &Catalogue, own: &Config) -> Value {
+fn member(member: &MemberStatus, catalogue: &Catalogue, own: &Config) -> Properties {
     let row = catalogue.members.get(&MemberId(member.id));
     let http_address = row.and_then(|row| addresses::http_of(catalogue, row, own));
-    Value::Map(map([
+    map([
         ("id", number(member.id)),
         ("name", member.name.as_str().into()),
         ("zone", member.zone.as_str().into()),
@@ -54,7 +68,30 @@ fn member(member: &MemberStatus, catalogue: &Catalogue, own: &Config) -> Value {
         ("isDiskFull", member.disk_full.into()),
         ("impairment", member.impairment.as_str().into()),
         ("waitingFor", member.waiting_for.as_str().into()),
-    ]))
+    ])
+}
+
+/// Describes a sample as a list, because a map would repeat its keys hundreds of times.
+fn sample(sample: Sample) -> Value {
+    Value::List(vec![
+        number(sample.time_ms),
+        number(sample.statements),
+        number(sample.statement_microseconds),
+        sample.memory_bytes.map_or(Value::Null, number),
+        number(sample.data_bytes),
+    ])
+}
+
+/// Lists the backups that hold a snapshot.
+fn backups(catalogue: &Catalogue, now_ms: u64) -> Value {
+    let in_force = catalogue.holds.iter().filter(|(_, hold)| hold.until_ms > now_ms);
+    let backups = in_force.filter(|(name, _)| !OTHER_HOLDS.iter().any(|prefix| name.starts_with(prefix)));
+    list(backups, |(name, hold)| {
+        Value::Map(map([
+            ("id", name.as_str().into()),
+            ("heldUntilMs", number(hold.until_ms)),
+        ]))
+    })
 }
 
 fn partition(partition: &PartitionStatus) -> Value {

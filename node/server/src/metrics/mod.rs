@@ -10,6 +10,7 @@ mod connections;
 mod disk;
 mod fitness;
 mod groups;
+mod history;
 mod process;
 mod requests;
 mod text;
@@ -18,6 +19,7 @@ use std::sync::Arc;
 use std::time::SystemTime;
 
 use futures::future::BoxFuture;
+pub use history::{History, Sample};
 use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::metrics::info::Info;
 use prometheus_client::registry::Registry;

@@ -22,7 +22,7 @@ pub(super) fn registry(begun: SystemTime) -> Registry {
         start,
     );
     let read = |path| fs::read_to_string(path).unwrap_or_default();
-    if let Some(bytes) = memory_bytes(&read("/proc/self/status"), "VmRSS:") {
+    if let Some(bytes) = resident_bytes() {
         let help = "Resident memory of the process";
         gauge(&mut registry, "process_resident_memory_bytes", help, as_gauge(bytes));
     }
@@ -49,6 +49,11 @@ pub(super) fn registry(begun: SystemTime) -> Registry {
         );
     }
     registry
+}
+
+/// Returns the resident memory of the process.
+pub(super) fn resident_bytes() -> Option<u64> {
+    memory_bytes(&fs::read_to_string("/proc/self/status").ok()?, "VmRSS:")
 }
 
 fn memory_bytes(status: &str, name: &str) -> Option<u64> {

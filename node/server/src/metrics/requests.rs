@@ -23,6 +23,11 @@ pub const METHODS: [&str; 8] = [
     "GetClusterConfig",
 ];
 
+/// The methods that run Cypher.
+const CYPHER_METHODS: [&str; 4] = [BOLT, "ExecuteQuery", "QueryApi", "TransactionalApi"];
+/// A statement takes several requests of this method, so the connection counts the statements itself.
+const BOLT: &str = "Bolt";
+
 #[derive(Clone, Debug, Hash, PartialEq, Eq, EncodeLabelSet)]
 struct MethodLabel {
     method: &'static str,
@@ -43,6 +48,10 @@ pub struct Requests {
     pub operations_failed: Counter,
     pub query_rows: Counter,
     pub event_subscribers: Gauge,
+    /// The number of statements, for the history. A request over HTTP or gRPC counts as one.
+    pub statements: Counter,
+    /// The total duration of the requests of Cypher clients, for the history.
+    pub(super) statement_microseconds: Counter,
 }
 
 impl Default for Requests {
@@ -59,6 +68,8 @@ impl Default for Requests {
             operations_failed: Counter::default(),
             query_rows: Counter::default(),
             event_subscribers: Gauge::default(),
+            statements: Counter::default(),
+            statement_microseconds: Counter::default(),
         }
     }
 }
@@ -129,7 +140,14 @@ pub struct Timer {
 impl Drop for Timer {
     fn drop(&mut self) {
         let label = MethodLabel { method: self.method };
-        let took = self.begun.elapsed().as_secs_f64();
-        self.requests.seconds.get_or_create(&label).observe(took);
+        let took = self.begun.elapsed();
+        self.requests.seconds.get_or_create(&label).observe(took.as_secs_f64());
+        if CYPHER_METHODS.contains(&self.method) {
+            let microseconds = took.as_micros().try_into().unwrap_or(u64::MAX);
+            self.requests.statement_microseconds.inc_by(microseconds);
+            if self.method != BOLT {
+                self.requests.statements.inc();
+            }
+        }
     }
 }

@@ -584,6 +584,7 @@ impl Peer {
     }
 
     async fn run(&mut self, statement: Statement, extra: &Metadata) -> Result<Metadata, Failure> {
+        self.requests.statements.inc();
         let (began, is_in_transaction) = (Instant::now(), self.is_in_transaction());
         if !is_in_transaction {
             self.impersonated = metadata::impersonated(extra)?;

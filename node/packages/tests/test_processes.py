@@ -74,11 +74,20 @@ def test_a_second_start_in_a_folder_names_the_first(tmp_path):
         assert count_nodes(first.uri, first.auth) == 0
 
 
-def test_the_folder_of_three_members_is_not_opened_by_one(tmp_path):
-    with kotobadb.start(tmp_path, members=3) as database:
-        assert count_nodes(database.uri, database.auth) == 0
-    with pytest.raises(kotobadb.KotobaError, match="a cluster of 3 members"):
-        kotobadb.start(tmp_path)
+@pytest.mark.parametrize(("kept", "wrong"), [(1, 3), (3, 1)])
+def test_a_wrong_number_of_members_is_refused_and_harms_nothing(kept, wrong, tmp_path):
+    with kotobadb.start(tmp_path, members=kept) as database:
+        database.run("query", "CREATE ()")
+    with pytest.raises(kotobadb.KotobaError, match=f"a cluster of {kept},"):
+        kotobadb.start(tmp_path, members=wrong)
+    with kotobadb.start(tmp_path, members=kept) as database:
+        assert count_nodes(database.uri, database.auth) == 1
+
+
+def test_a_script_that_does_not_stop_its_database_can_run_again_at_once(tmp_path):
+    for _ in range(2):
+        subprocess.run(["node", "-e", "require('kotobadb').start('kept')"], cwd=tmp_path, check=True, timeout=PATIENCE_S)
+    kotobadb.start(tmp_path / "kept").stop()
 
 
 def test_a_wrong_flag_and_a_failed_command_give_the_message_of_the_program(kotoba):

@@ -132,10 +132,15 @@ impl Member {
     }
 
     /// Hands over what is led here, answers the clients, stops the other servers, then the groups with a last checkpoint of each.
-    pub async fn stop(mut self) {
+    pub async fn stop(self) {
         if let Some(running) = self.process.running() {
             running.transfer_leadership(HAND_OVER_WITHIN).await;
         }
+        self.stop_with_cluster().await;
+    }
+
+    /// Stops like [`Member::stop`], but hands nothing over. This is for a member whose whole cluster stops.
+    pub async fn stop_with_cluster(mut self) {
         // What they asked for may wait for what members send.
         self.process.clients_cancelled_at.get_or_init(tokio::time::Instant::now);
         self.process.clients_cancel.cancel();

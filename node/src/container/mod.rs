@@ -100,7 +100,7 @@ impl Container {
             () = process.cancel.cancelled() => Ok(()),
             failure = serve => failure,
         };
-        member.stop().await;
+        member.stop_with_cluster().await;
         match process.fatal() {
             Some(reason) => bail!(reason),
             None => outcome,

@@ -25,6 +25,13 @@ const WITHOUT_EFFECT: [&str; 12] = [
     "NEO4J_server_logs_",
     "NEO4J_server_memory_",
 ];
+/// These settings of APOC change the graph, so a client would miss their effect.
+const CHANGING_THE_GRAPH: [&str; 3] = ["NEO4J_apoc_initializer_", "NEO4J_apoc_ttl_", "NEO4J_apoc_uuid_"];
+/// The container listens on all addresses, which is what these variables usually ask for.
+const LISTEN_ADDRESSES: [&str; 2] = [
+    "NEO4J_dbms_default__listen__address",
+    "NEO4J_server_default__listen__address",
+];
 /// A member accepts passwords of so many characters.
 const PASSWORD_LENGTH: std::ops::RangeInclusive<usize> = 8..=256;
 
@@ -48,7 +55,7 @@ impl Variables {
         for (name, value) in all {
             if PLUGIN_LISTS.contains(&name.as_str()) {
                 check_plugins(name, value)?;
-            } else if WITHOUT_EFFECT.iter().any(|prefix| name.starts_with(prefix)) {
+            } else if has_no_effect(name, value) {
                 ignored.push(name.clone());
             } else if name.starts_with("NEO4J_") && name != AUTH && name != AUTH_FILE {
                 refused.push(name.as_str());
@@ -71,6 +78,14 @@ impl Variables {
         };
         Ok(Variables { auth, ignored })
     }
+}
+
+fn has_no_effect(name: &str, value: &str) -> bool {
+    if LISTEN_ADDRESSES.contains(&name) {
+        return value == "0.0.0.0";
+    }
+    let begins_name = |prefix: &&str| name.starts_with(prefix);
+    WITHOUT_EFFECT.iter().any(begins_name) && !CHANGING_THE_GRAPH.iter().any(begins_name)
 }
 
 /// No message repeats the value, because it may hold a password.
@@ -140,7 +155,15 @@ mod tests {
     #[test]
     fn each_refusal_names_its_cause_and_no_password() {
         let tls = "NEO4J_server_bolt_tls__level";
-        let cases: [(&[(&str, &str)], &str); 8] = [
+        let cases: [(&[(&str, &str)], &str); 10] = [
+            (
+                &[(AUTH, "none"), ("NEO4J_apoc_ttl_enabled", "true")],
+                "NEO4J_apoc_ttl_enabled",
+            ),
+            (
+                &[(AUTH, "none"), (LISTEN_ADDRESSES[1], "127.0.0.1")],
+                LISTEN_ADDRESSES[1],
+            ),
             (&[], "set NEO4J_AUTH"),
             (&[(AUTH, "admin/secret-word")], "must be neo4j/PASSWORD"),
             (&[(AUTH, "neo4j/secret")], "8 to 256"),

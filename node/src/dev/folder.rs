@@ -3,14 +3,19 @@
 use std::fs::{self, File, OpenOptions, TryLockError};
 use std::io::Write;
 use std::path::PathBuf;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
+use tokio::time::sleep;
+
+use crate::member::identity::Identity;
 
 /// This file is locked while a cluster runs in the folder, and names its process.
 const LOCK_FILE: &str = "dev.lock";
 
-/// A member creates this file at its first start.
-const MEMBER_FILE: &str = "lock";
+/// The cluster of a program that has just ended may still be stopping.
+const FREE_WITHIN: Duration = Duration::from_secs(3);
+const TRY_AGAIN_AFTER: Duration = Duration::from_millis(20);
 /// A cluster of at least so many members keeps at least so many copies.
 const MIN_REPLICAS: usize = 3;
 
@@ -23,14 +28,20 @@ pub struct Folder {
 
 impl Folder {
     /// Creates the folder if it is missing, and locks it. Without a path, the folder is temporary.
-    pub fn open(kept: Option<PathBuf>) -> anyhow::Result<Self> {
+    pub async fn open(kept: Option<PathBuf>) -> anyhow::Result<Self> {
         let is_temporary = kept.is_none();
         let path = kept.unwrap_or_else(|| std::env::temp_dir().join(format!("kotoba-dev-{}", uuid::Uuid::new_v4())));
         let lock_path = path.join(LOCK_FILE);
         let opened =
             fs::create_dir_all(&path).and_then(|()| OpenOptions::new().create(true).append(true).open(&lock_path));
         let lock = opened.with_context(|| format!("cannot write to the data directory {}", path.display()))?;
-        match lock.try_lock() {
+        let deadline = Instant::now() + FREE_WITHIN;
+        let mut locked = lock.try_lock();
+        while matches!(locked, Err(TryLockError::WouldBlock)) && Instant::now() < deadline {
+            sleep(TRY_AGAIN_AFTER).await;
+            locked = lock.try_lock();
+        }
+        match locked {
             Ok(()) => {}
             Err(TryLockError::WouldBlock) => bail!(
                 "the data directory {} is in use by another process ({}); stop that one, or choose another directory",
@@ -59,13 +70,18 @@ impl Folder {
         self.path.join(format!("member-{}", number + 1))
     }
 
-    /// Fails at once if so few members are no majority of those that have their data here.
+    /// Fails at once if so many members could not run the cluster that has its data here.
     pub fn check_members(&self, count: u8) -> anyhow::Result<()> {
-        let has_data = |number: &u8| self.of_member(*number).join(MEMBER_FILE).exists();
-        let kept = (0..u8::MAX).take_while(has_data).count();
-        if 2 * usize::from(count) <= kept.min(MIN_REPLICAS) {
+        let is_in_cluster = |number: &u8| {
+            let identity = Identity::read(&self.of_member(*number));
+            identity.is_ok_and(|identity| identity.assignment().is_some())
+        };
+        let kept = (0..u8::MAX).take_while(is_in_cluster).count();
+        let count = usize::from(count);
+        let lacks_majority = 2 * count <= kept.min(MIN_REPLICAS);
+        if kept > 0 && (count > kept || lacks_majority) {
             bail!(
-                "the data directory {} belongs to a cluster of {kept} members, so start it with that number of members",
+                "the data directory {} belongs to a cluster of {kept}, so start it with that number of members",
                 self.path.display()
             );
         }

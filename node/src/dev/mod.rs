@@ -9,6 +9,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
+use futures::future::join_all;
 use kotoba_proto::v1::CheckHealthResponse;
 use tokio::sync::oneshot;
 use tokio::time::sleep;
@@ -49,7 +50,7 @@ pub struct DevCluster {
 /// Runs a cluster until it is told to stop.
 pub async fn run(cluster: DevCluster) -> anyhow::Result<()> {
     raise_open_files();
-    let folder = Folder::open(cluster.data_dir.clone())?;
+    let folder = Folder::open(cluster.data_dir.clone()).await?;
     folder.check_members(cluster.members)?;
     let mut members = Vec::new();
     let serve = async {
@@ -63,9 +64,7 @@ pub async fn run(cluster: DevCluster) -> anyhow::Result<()> {
         () = end_of_stdin(), if cluster.stops_with_stdin => Ok(()),
         failure = serve => failure,
     };
-    for member in members {
-        member.stop().await;
-    }
+    join_all(members.into_iter().map(Member::stop_with_cluster)).await;
     outcome
 }
 
@@ -113,7 +112,6 @@ async fn start(cluster: &DevCluster, folder: &Folder, members: &mut Vec<Member>)
     }
     found(members).await?;
     let first = members.first().context("a cluster has members")?;
-    let health = wait_until_healthy(first).await?;
     let password = cluster
         .generates_password
         .then(|| uuid::Uuid::new_v4().simple().to_string());
@@ -126,6 +124,8 @@ async fn start(cluster: &DevCluster, folder: &Folder, members: &mut Vec<Member>)
     if cluster.prints_json {
         welcome::print_json(first, folder, password.as_deref())?;
     } else {
+        // A program is not made to wait for this, because statements work half a second before the cluster reports its health.
+        let health = wait_until_healthy(first).await?;
         welcome::print_text(members, &health, folder, password.as_deref(), begun.elapsed())?;
     }
     Ok(())

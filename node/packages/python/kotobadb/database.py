@@ -1,12 +1,13 @@
 """A database that runs as a child process."""
 
+import atexit
 import json
 import os
 import selectors
 import subprocess
 import sys
 import tempfile
-import weakref
+import threading
 from collections.abc import Sequence
 
 from .program import PROGRAM
@@ -44,8 +45,10 @@ class Database:
         self.cluster = ready["cluster"]
         """The address for the command `kotoba`."""
         self.pid = process.pid
-        # A program may keep only its driver, so the database must not stop when this object is collected.
-        self._stop = weakref.finalize(process, _stop_process, process, os.getpid())
+        self._process = process
+        self._owner = os.getpid()
+        self._stopping = threading.Lock()
+        _running.add(self)
 
     def run(self, *arguments: str | os.PathLike[str]) -> str:
         """Runs a command of `kotoba`, such as `load`, against this database, and returns its output."""
@@ -62,13 +65,29 @@ class Database:
 
     def stop(self) -> None:
         """Stops the database, and waits until it has ended. A second call does nothing."""
-        self._stop()
+        # A forked process must not stop the database of its parent.
+        if os.getpid() != self._owner:
+            return
+        with self._stopping:
+            _stop_process(self._process)
+            _running.discard(self)
 
     def __enter__(self) -> "Database":
         return self
 
     def __exit__(self, *_: object) -> None:
         self.stop()
+
+
+# A program may keep only its driver, so a database must not stop when the program drops its object.
+_running: set[Database] = set()
+
+
+# This is registered at the import, so the program's own handlers run first and can still use their database.
+@atexit.register
+def _stop_all() -> None:
+    for database in list(_running):
+        database.stop()
 
 
 def start(folder: str | os.PathLike[str] | None = None, *, members: int = 1, flags: Sequence[str] = ()) -> Database:
@@ -78,7 +97,7 @@ def start(folder: str | os.PathLike[str] | None = None, *, members: int = 1, fla
     """
     command = [os.fspath(PROGRAM), "dev", f"--members={members}", *FLAGS, *flags]
     if folder is not None:
-        command.append(f"--data-dir={os.fspath(folder)}")
+        command.append(f"--data-dir={os.path.expanduser(folder)}")
     with tempfile.TemporaryFile() as errors:
         # A session of its own keeps Ctrl-C in an interactive interpreter from stopping the database.
         process = subprocess.Popen(
@@ -89,9 +108,9 @@ def start(folder: str | os.PathLike[str] | None = None, *, members: int = 1, fla
             if line:
                 return Database(process, json.loads(line))
         except BaseException:
-            _stop_process(process, os.getpid())
+            _stop_process(process)
             raise
-        _stop_process(process, os.getpid())
+        _stop_process(process)
         errors.seek(0)
         message = errors.read().decode(errors="replace").strip()
     raise KotobaError(message or f"the database has ended with status {process.returncode} before it was ready")
@@ -106,10 +125,7 @@ def _first_line(process: subprocess.Popen[bytes]) -> bytes:
         return process.stdout.readline()
 
 
-def _stop_process(process: subprocess.Popen[bytes], owner: int) -> None:
-    # A forked process must not stop the database of its parent.
-    if os.getpid() != owner:
-        return
+def _stop_process(process: subprocess.Popen[bytes]) -> None:
     assert process.stdin is not None
     process.stdin.close()
     # A forked process may still hold the pipe open.

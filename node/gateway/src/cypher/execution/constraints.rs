@@ -29,7 +29,7 @@ const CATCH_UP_WITHIN: Duration = Duration::from_secs(2);
 impl Attempt {
     /// Fails if the last statement has written a unique value that another entity has.
     pub(super) async fn check_unique_values(&mut self) -> Result<(), Failure> {
-        let schema = self.changes.schema().clone();
+        let schema = self.transaction.changes.schema().clone();
         match self.check_claims().await {
             Err(failure) => Err(self.confirmed(failure, &schema).await),
             Ok(()) => Ok(()),
@@ -37,7 +37,7 @@ impl Attempt {
     }
 
     async fn check_claims(&mut self) -> Result<(), Failure> {
-        let mut claims = self.changes.take_claims()?;
+        let mut claims = self.transaction.changes.take_claims()?;
         while !claims.is_empty() {
             let asked = claims.split_off(claims.len().saturating_sub(CLAIMS_PER_READ));
             let answers = self
@@ -49,7 +49,7 @@ impl Attempt {
                 } else if let Some(Taken {
                     violation,
                     stored_entry,
-                }) = self.changes.check_claim(claim, answer)?
+                }) = self.transaction.changes.check_claim(claim, answer)?
                 {
                     self.confirm_holder(stored_entry).await?;
                     return Err(GraphError::Constraint(violation).into());
@@ -62,14 +62,14 @@ impl Attempt {
     /// Returns what the commit writes, including index entries, and the schema that these follow.
     /// The conditions claim the unique values that were not read. A transaction without reads can share a group commit.
     pub(super) async fn mutation(&mut self) -> Result<(Mutation, Arc<Schema>, Vec<Condition>), Failure> {
-        self.claims_unread &= self.snapshot.is_none()
+        self.claims_unread &= self.transaction.snapshot.is_none()
             && self.locking.locks.is_none()
-            && self.changes.bytes() <= MAX_UNREAD_BYTES
+            && self.transaction.changes.bytes() <= MAX_UNREAD_BYTES
             && self.gateway.schemas.level() >= LEVEL_OF_CLAIMS;
         let schema = self.gateway.schemas.get()?.for_writers;
         self.gateway.check_writable()?;
         self.gateway.check_access(&schema.options)?;
-        let mut indexing = mem::take(&mut self.changes).into_indexing(schema.clone())?;
+        let mut indexing = mem::take(&mut self.transaction.changes).into_indexing(schema.clone())?;
         if self.claims_unread {
             indexing.leave_claims_to_commit();
         }

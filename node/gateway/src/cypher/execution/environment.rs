@@ -58,8 +58,11 @@ impl Attempt {
             database: self.gateway.name.clone(),
             user: self.running().inputs.statement.user.clone(),
         };
-        self.changes.follow(&self.gateway.schemas.get()?.newest);
-        let (statement, changes) = (self.running().inputs.statement.clone(), mem::take(&mut self.changes));
+        self.transaction.changes.follow(&self.gateway.schemas.get()?.newest);
+        let (statement, changes) = (
+            self.running().inputs.statement.clone(),
+            mem::take(&mut self.transaction.changes),
+        );
         Ok(Run::new(
             statement.plan.clone(),
             &statement.parameters,

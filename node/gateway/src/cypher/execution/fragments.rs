@@ -114,7 +114,7 @@ impl Gateway {
         let mut attempt = Attempt::new(self.clone(), client, options, activity);
         attempt.began = job.transaction_began;
         attempt.fragment_slots = Some(job.slots);
-        attempt.snapshot = Some(Snapshot {
+        attempt.transaction.snapshot = Some(Snapshot {
             at: job.snapshot,
             from: if job.reads_followers {
                 ReadFrom::Replicas
@@ -192,7 +192,7 @@ impl Attempt {
         };
         match &fragment.ranges {
             _ if self.options.is_read_only => {}
-            Some(ranges) => self.read_set.add_fragment(ranges),
+            Some(ranges) => self.transaction.read_set.add_fragment(ranges),
             None => return Ok(Vec::new()),
         }
         let results_bytes = gateway.query_limits.memory_bytes / RESULTS_PART;

@@ -67,7 +67,7 @@ impl Attempt {
     }
 
     pub(super) fn missing_explicit_locks(&mut self) -> Vec<Key> {
-        let mut keys = self.changes.take_explicit_locks();
+        let mut keys = self.transaction.changes.take_explicit_locks();
         keys.retain(|key| self.can_lock() && !self.locking.locks.as_ref().is_some_and(|locks| locks.has_explicit(key)));
         keys
     }
@@ -76,7 +76,8 @@ impl Attempt {
     pub(super) fn early_locks(&self) -> Option<LockSet> {
         let running = self.running.as_ref().filter(|running| running.run.is_none())?;
         let statement = &running.inputs.statement;
-        let has_begun = self.snapshot.is_some() || self.locking.locks.is_some() || !self.changes.is_empty();
+        let has_begun =
+            self.transaction.snapshot.is_some() || self.locking.locks.is_some() || !self.transaction.changes.is_empty();
         if has_begun || !statement.plan.writes || statement.plan.has_batches {
             return None;
         }
@@ -113,12 +114,15 @@ impl Attempt {
             // overtake it at each new choice, so it queues once for everything that it chooses from.
             self.locking.locks = None;
             self.locking.has_escalated = true;
-            wanted.exclusive = self.read_set.spans();
+            wanted.exclusive = self.transaction.read_set.spans();
         }
         if let Some(scope) = self.scope(!explicit.is_empty()) {
-            wanted = self.read_set.locks_for_writing(&self.changes.take_written_keys()?);
+            wanted = self
+                .transaction
+                .read_set
+                .locks_for_writing(&self.transaction.changes.take_written_keys()?);
             if scope == Scope::WritesAndReads {
-                wanted.shared = self.read_set.spans();
+                wanted.shared = self.transaction.read_set.spans();
             }
         }
         wanted.explicit = explicit;
@@ -132,8 +136,10 @@ impl Attempt {
             .filter(|_| !self.locking.has_queued && self.can_replay())?;
         let contention = &self.gateway.contention;
         // Once the client has seen rows, a first conflict may be impossible to hide from it.
-        let is_at_risk =
-            self.is_explicit && running.rows > 0 && self.snapshot.is_some() && self.changes.bytes() <= UNCOUNTED_BYTES;
+        let is_at_risk = self.is_explicit
+            && running.rows > 0
+            && self.transaction.snapshot.is_some()
+            && self.transaction.changes.bytes() <= UNCOUNTED_BYTES;
         contention.scope(running.inputs.statement.fingerprint).or_else(|| {
             let locks = has_explicit
                 || self.locking.locks.is_some()
@@ -152,7 +158,7 @@ impl Attempt {
         if ended.is_first_writer {
             let (statement, nodes) = (
                 ended.inputs.statement.fingerprint,
-                self.changes.changed_stored_ids(false),
+                self.transaction.changes.changed_stored_ids(false),
             );
             self.gateway.contention.note_run(statement, &nodes, is_changed);
         }
@@ -168,22 +174,25 @@ impl Attempt {
         let Some(mut acquired) = self.acquire(wanted).await? else {
             return Ok(true);
         };
-        acquired.is_unchanged |= self.snapshot.is_none();
+        acquired.is_unchanged |= self.transaction.snapshot.is_none();
         self.gateway.contention.note_locks(statement, acquired);
         Ok(!acquired.is_unchanged)
     }
 
     /// Moves the snapshot to the present, unless something that was read has changed.
     async fn move_snapshot(&mut self) -> bool {
-        let Some(snapshot) = &mut self.snapshot else {
+        let Some(snapshot) = &mut self.transaction.snapshot else {
             return true;
         };
-        let mut transaction = self.gateway.coordinator.resume(snapshot.at, self.read_set.spans());
-        transaction.allow_pieces(self.read_set.key_count());
+        let mut transaction = self
+            .gateway
+            .coordinator
+            .resume(snapshot.at, self.transaction.read_set.spans());
+        transaction.allow_pieces(self.transaction.read_set.key_count());
         if transaction.renew(&Writes::default()).await.is_err() {
             return false;
         }
-        self.opened = Instant::now();
+        self.transaction.opened = Instant::now();
         transaction.snapshot().await.map(|now| snapshot.at = now).is_ok()
     }
 
@@ -205,9 +214,9 @@ impl Attempt {
         if !self.locking.is_promised {
             self.locking.release().await;
         }
-        wanted.shared = self.read_set.spans();
+        wanted.shared = self.transaction.read_set.spans();
         // The transaction runs again in any case, so the leaders need not look for changes.
-        self.snapshot = None;
+        self.transaction.snapshot = None;
         self.acquire(wanted).await.map(drop)
     }
 
@@ -232,7 +241,7 @@ impl Attempt {
             .locks
             .get_or_insert_with(|| self.gateway.coordinator.locks(&activity.terminated));
         activity.set_lock_owner(locks.holder().owner);
-        let snapshot = self.snapshot.map(|snapshot| snapshot.at);
+        let snapshot = self.transaction.snapshot.map(|snapshot| snapshot.at);
         let acquired = timeout_at(
             deadline,
             locks.acquire(wanted, snapshot, out_of_order, |owner| {

@@ -41,7 +41,8 @@ impl Optimism {
 
 impl Attempt {
     pub(super) fn is_optimistic(&self) -> bool {
-        self.snapshot
+        self.transaction
+            .snapshot
             .is_some_and(|snapshot| snapshot.from == ReadFrom::Optimistic)
     }
 

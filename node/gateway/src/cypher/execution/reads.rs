@@ -55,7 +55,7 @@ impl Attempt {
         };
         let answers = self.read_at(snapshot, reads, is_long, views).await?;
         for (read, answer) in checked.into_iter().zip(&answers) {
-            self.read_set.add(read, answer);
+            self.transaction.read_set.add(read, answer);
         }
         Ok(answers)
     }
@@ -66,13 +66,13 @@ impl Attempt {
     }
 
     pub(super) async fn snapshot(&mut self) -> Result<Snapshot, Failure> {
-        let snapshot = self.snapshot_or_new(self.snapshot).await?;
-        Ok(*self.snapshot.insert(snapshot))
+        let snapshot = self.snapshot_or_new(self.transaction.snapshot).await?;
+        Ok(*self.transaction.snapshot.insert(snapshot))
     }
 
     /// A transaction that begins with the change stream is Strong. A stale position would deliver changes a second time.
     pub(super) async fn snapshot_of_changes(&mut self) -> Result<Timestamp, Failure> {
-        if self.snapshot.is_none() {
+        if self.transaction.snapshot.is_none() {
             self.options.reading.level = Level::Strong;
         }
         Ok(self.snapshot().await?.at)
@@ -84,8 +84,8 @@ impl Attempt {
     }
 
     async fn input_snapshot(&mut self) -> Result<Snapshot, Failure> {
-        let snapshot = self.snapshot_or_new(self.input_snapshot).await?;
-        Ok(*self.input_snapshot.insert(snapshot))
+        let snapshot = self.snapshot_or_new(self.batches.input_snapshot).await?;
+        Ok(*self.batches.input_snapshot.insert(snapshot))
     }
 
     async fn snapshot_or_new(&mut self, taken: Option<Snapshot>) -> Result<Snapshot, Failure> {

@@ -9,14 +9,13 @@ use std::ops::Range;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use kotoba_cypher::{Cell, Changes, Counters};
+use kotoba_cypher::{Cell, Counters};
 use kotoba_graph::cell::properties_memory;
 use kotoba_graph::cell::{EdgeCell, NodeCell};
 use kotoba_graph::value::{Properties, Value};
 
 use super::{Attempt, Prepared, Progress, now};
 use crate::admission::{Grant, UNCOUNTED_BYTES};
-use crate::cypher::read_set::ReadSet;
 use crate::cypher::{Failure, code};
 
 /// A longer transaction is not run again.
@@ -116,14 +115,6 @@ impl Attempt {
         self.journal = Some(journal);
         self.is_replaying = false;
         Ok(self)
-    }
-
-    pub(super) fn forget_work(&mut self) {
-        self.snapshot = None;
-        self.opened = tokio::time::Instant::now();
-        self.read_set = ReadSet::default();
-        self.changes = Changes::default();
-        self.changes_grant = None;
     }
 }
 

@@ -72,7 +72,7 @@ impl Attempt {
                 Reply::Done
             }
             Request::RenewInput => {
-                self.input_snapshot = None;
+                self.batches.input_snapshot = None;
                 Reply::Done
             }
             Request::StartCommit(changes) => Reply::Succeeded(self.start_commit(*changes)?),

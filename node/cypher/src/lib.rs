@@ -33,7 +33,7 @@ mod syntax;
 mod temporal;
 
 pub use cell::{Cell, EdgeCell, NodeCell, PathCell};
-pub use changes::{Changes, Claim, Counters, Taken};
+pub use changes::{ChangeReport, Changes, Claim, Counters, Taken};
 pub use command::{
     Administration, Argument, Command, DatabaseCommand, Password, PrivilegeVerb, RoleCommand, UserCommand, UserSettings,
 };
@@ -51,8 +51,8 @@ pub use optimize::{Planning, Rules};
 pub use plan::{Effect, Plan};
 pub use procedure::{Procedure, Procedures};
 pub use run::{
-    BatchOutcome, DeferredReads, Environment, Handle, Listing, LocalRead, Neighbourhoods, OnFailure, Reply, Request,
-    Run, Step, TextRequest, UniqueHolder, User,
+    AutomationRequest, BatchOutcome, DeferredReads, Environment, Handle, Listing, LocalRead, Neighbourhoods, NewJob,
+    OnFailure, Reply, Request, Run, Step, TextRequest, TriggerRequest, UniqueHolder, User,
 };
 pub use statistics::{SAMPLE_NODES, Sample, Statistics};
 pub use syntax::{MAX_TEXT_BYTES, leading_database, without_literals};

@@ -26,6 +26,7 @@ pub mod code {
     pub const TOO_LARGE: &str = "Neo.ClientError.General.TransactionOutOfMemoryError";
     pub const TIMED_OUT: &str = "Neo.ClientError.Transaction.TransactionTimedOut";
     pub const CLIENT_TIMED_OUT: &str = "Neo.ClientError.Transaction.TransactionTimedOutClientConfiguration";
+    pub const TRIGGER_FAILED: &str = "Neo.ClientError.Transaction.TransactionHookFailed";
     pub const TERMINATED: &str = "Neo.ClientError.Transaction.Terminated";
     pub const INVALID_BOOKMARK: &str = "Neo.ClientError.Transaction.InvalidBookmark";
     pub const ACCESS_MODE: &str = "Neo.ClientError.Statement.AccessMode";

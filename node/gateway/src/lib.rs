@@ -61,6 +61,9 @@ pub struct Gateway {
     names: cypher::KnownNames,
     neighbourhoods: Mutex<Arc<Neighbourhoods>>,
     usage: databases::DatabaseUsage,
+    automation: cypher::AutomationState,
+    /// The clocks of the members come from here. Only the default database has this.
+    observed: Option<cypher::Observed>,
     /// The other databases that were used on this member, by their numbers. Only the default database has any.
     others: Mutex<BTreeMap<u32, Arc<Gateway>>>,
 
@@ -96,6 +99,8 @@ impl Gateway {
         Gateway {
             name: DEFAULT_DATABASE.into(),
             usage: databases::DatabaseUsage::default(),
+            automation: cypher::AutomationState::default(),
+            observed: None,
             others: Mutex::default(),
             rules_turn: Arc::default(),
             sequences: Arc::new(Sequences::new(meta.clone())),
@@ -122,6 +127,12 @@ impl Gateway {
     pub fn with_status(self, status: impl Fn() -> BoxFuture<'static, Properties> + Send + Sync + 'static) -> Self {
         let status = Arc::new(status);
         Gateway { status, ..self }
+    }
+
+    /// Says where jobs and expiry get the clocks of the members.
+    pub fn with_observations(self, observed: cypher::Observed) -> Self {
+        let observed = Some(observed);
+        Gateway { observed, ..self }
     }
 
     pub fn with_sources(self, sources: Sources) -> Self {

@@ -94,7 +94,8 @@ pub enum OperationError {
     NeverIssued(Timestamp),
     #[error("sequence {0} of this client was used for another request: give each request a sequence of its own")]
     OtherContent(u64),
-    /// The cluster or the database is read-only, the cluster is a follower, or the database has reached `maxEntities`.
+    /// The cluster or the database is read-only, the cluster is a follower, or the database has a trigger or has reached
+    /// `maxEntities`.
     #[error("{0}")]
     ReadOnly(String),
     #[error("the database was dropped")]
@@ -259,6 +260,12 @@ impl Gateway {
         let schema = self.schemas.get()?.for_writers;
         self.check_takes_operations()?;
         self.check_access(&schema.options).map_err(of_options)?;
+        if let Some((name, _)) = schema.automation.active_triggers().next() {
+            return Err(OperationError::ReadOnly(format!(
+                "the database has the trigger {name:?}, which only Cypher fires: write with Cypher, or first pause its \
+                 triggers with apoc.trigger.stop"
+            )));
+        }
         let mut batch = Batch::new(request.operations.to_vec(), ids.slot, &mut next)?.under(&schema);
         let commit = Commit {
             slot: ids.slot,

@@ -143,6 +143,9 @@ impl PeerService for Member {
     ) -> Result<Response<StatementStatisticsResponse>, Status> {
         Err(Status::unimplemented("not in this test"))
     }
+    async fn get_last_runs(&self, _: Request<LastRunsRequest>) -> Result<Response<LastRunsResponse>, Status> {
+        Err(Status::unimplemented("not in this test"))
+    }
     async fn run_fragment(&self, _: Request<RunFragmentRequest>) -> Result<Response<RunFragmentResponse>, Status> {
         Err(Status::unimplemented("not in this test"))
     }

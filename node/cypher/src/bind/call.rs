@@ -169,7 +169,7 @@ impl<'a> Binder<'a> {
             Some(text) => self.inline(builtin, super::bodies::query(text), arguments, &outputs, at)?,
             None => {
                 self.is_check |= builtin.name == "kotoba.checkIndexes" || builtin.name == "kotoba.checkConstraints";
-                self.calls_batches |= builtin.name.starts_with("apoc.periodic.");
+                self.calls_batches |= matches!(builtin.name, "apoc.periodic.commit" | "apoc.periodic.iterate");
                 self.calls_batches |= builtin.is_job() && builtin.mode == Mode::Write;
                 self.reads |= matches!(builtin.mode, Mode::Read | Mode::Write);
                 self.updates += usize::from(matches!(builtin.mode, Mode::Write | Mode::Schema));

@@ -69,6 +69,8 @@ pub struct ColumnFacts {
     pub plain: Columns,
     /// The columns that hold a line of `LOAD CSV`.
     pub lines: Columns,
+    /// The positions of the parameters that contain nodes or relationships if the statement is a trigger.
+    pub parameters_with_entities: BTreeSet<usize>,
 }
 
 impl ColumnFacts {
@@ -81,7 +83,7 @@ impl ColumnFacts {
     /// Returns whether a value can neither be nor contain a node or a relationship.
     pub fn is_plain(&self, expr: &Expr) -> bool {
         match expr {
-            Expr::Parameter(_) => true,
+            Expr::Parameter(position) => !self.parameters_with_entities.contains(position),
             Expr::Column(column) => self.plain.contains(column) || self.lines.contains(column),
             // A property of an entity is a plain value too.
             Expr::Property(subject, _) => self.is_plain(subject) || !self.kinds_of(subject).meets(Kinds::MAP),

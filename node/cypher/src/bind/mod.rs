@@ -279,7 +279,11 @@ impl<'a> Binder<'a> {
             return Expr::Constant(value.clone());
         }
         let next = self.parameters.len();
-        Expr::Parameter(*self.parameters.entry(name.to_owned()).or_insert(next))
+        let position = *self.parameters.entry(name.to_owned()).or_insert(next);
+        if crate::changes::has_entities(name) {
+            self.column_facts.parameters_with_entities.insert(position);
+        }
+        Expr::Parameter(position)
     }
 
     fn spend(&mut self, effort: usize, at: Place) -> Result<()> {

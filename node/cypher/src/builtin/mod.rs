@@ -17,6 +17,7 @@ const FILES: &[&str] = &[
     include_str!("procedures.cypher"),
     include_str!("../run/apoc/agg.cypher"),
     include_str!("../run/apoc/atomic.cypher"),
+    include_str!("../run/apoc/automation.cypher"),
     include_str!("../run/apoc/coll.cypher"),
     include_str!("../run/apoc/create.cypher"),
     include_str!("../run/apoc/cypher.cypher"),
@@ -32,6 +33,7 @@ const FILES: &[&str] = &[
     include_str!("../run/apoc/refactor.cypher"),
     include_str!("../run/apoc/schema.cypher"),
     include_str!("../run/apoc/text.cypher"),
+    include_str!("../run/apoc/ttl.cypher"),
     include_str!("../run/apoc/util.cypher"),
     include_str!("../run/gds/older.cypher"),
     include_str!("../run/gds/projections.cypher"),
@@ -185,6 +187,7 @@ mod tests {
         let folders = ["cases", "cases-2026"].map(|name| std::fs::read_dir(format!("{ORACLE}/{name}")).unwrap());
         let files = folders.into_iter().flatten();
         let cases = String::from_iter(files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()));
+        let background = std::fs::read_to_string(format!("{ORACLE}/background/cases.cypher")).unwrap();
         let with_arguments = Builtin::functions()
             .chain(Builtin::procedures())
             .filter(|builtin| !builtin.inputs.is_empty() && !has_input_of_type(builtin, "VARIABLE"));
@@ -193,6 +196,8 @@ mod tests {
             .filter(|name| !name.starts_with("kotoba.") && !exempt.contains(name))
             // The cases in `oracle/algorithms` compare these with another server.
             .filter(|name| !name.starts_with(gds::PREFIX))
+            // The cases in `oracle/background` compare jobs and triggers. Only APOC Extended has expiry.
+            .filter(|name| !background.contains(&format!("{name}(")) && !name.starts_with("apoc.ttl."))
             .filter(|name| !cases.contains(&format!("@{name}(")));
         assert_eq!(Vec::from_iter(missing), [""; 0], "these need a line with :vary");
     }

@@ -4,6 +4,7 @@ mod added_nodes;
 mod claims;
 mod counts;
 mod locks;
+mod report;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,6 +22,8 @@ use kotoba_graph::value::Properties;
 
 use self::added_nodes::AddedNodes;
 pub use self::claims::{Claim, Taken};
+pub use self::report::ChangeReport;
+pub(crate) use self::report::has_entities;
 use crate::datum::{Datum, Edge};
 use crate::error::{Error, ErrorKind, Result};
 

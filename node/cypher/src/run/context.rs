@@ -63,6 +63,8 @@ pub struct Context {
     pub meter: Arc<Meter>,
     pub ambient: Ambient,
     pub parameters: Vec<Datum>,
+    /// In a trigger, these are the records of the entities that its transaction has deleted. They can be read, but not found.
+    pub last_records: BTreeMap<EntityId, Bytes>,
     pub reads: Mutex<Reads>,
     /// This is locked before `changes`.
     pub local: Mutex<Local>,
@@ -185,6 +187,7 @@ impl Context {
                 language: plan.language.unwrap_or(environment.default_language),
             },
             parameters,
+            last_records: BTreeMap::new(),
             reads: Mutex::new(Reads::new(meter.limit() / CACHE_PART)),
             schema: changes.schema().clone(),
             changes: Mutex::new(changes),
@@ -380,6 +383,9 @@ impl Context {
 
     /// Does the same as [`Context::live_record`], but the record may be lean.
     pub async fn live_lean_record(&self, entity: &Entity) -> Result<Bytes> {
+        if let Some(record) = self.last_records.get(&entity.id()) {
+            return Ok(record.clone());
+        }
         match self.lean_record(entity).await? {
             Some(record) => Ok(record),
             None if self.is_gone(entity).await? => entity.encode(BTreeSet::new(), Properties::new()),
@@ -400,12 +406,15 @@ impl Context {
 
     /// Whether the transaction has deleted an entity that it had found.
     pub fn is_deleted(&self, entity: &Entity) -> bool {
-        lock(&self.changes).record(entity) == Some(None)
+        lock(&self.changes).record(entity) == Some(None) || self.last_records.contains_key(&entity.id())
     }
 
     /// See [`Changes::write`].
     pub fn write(&self, entity: &Entity, before: Option<Bytes>, after: Option<Bytes>) -> Result<()> {
         check_is_real(entity)?;
+        if self.last_records.contains_key(&entity.id()) {
+            return Err(entity.is_deleted());
+        }
         self.note_record(after.as_ref().map_or(0, Bytes::len));
         let mut changes = lock(&self.changes);
         changes.write(entity, before, after);

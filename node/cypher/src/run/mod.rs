@@ -66,11 +66,11 @@ pub use self::neighbours::Neighbourhoods;
 use self::nested::Nested;
 use self::procedure::{Invocation, NativeProcedure};
 use self::profile::Profile;
-pub use self::request::{Handle, Listing, Reply, Request, TextRequest};
+pub use self::request::{AutomationRequest, Handle, Listing, NewJob, Reply, Request, TextRequest, TriggerRequest};
 use self::sweep::Sweep;
 use self::update::{create_edge, properties_of, set_property};
 use crate::cell::Cell;
-use crate::changes::{Changes, Counters};
+use crate::changes::{ChangeReport, Changes, Counters};
 use crate::command::missing_parameter;
 use crate::datum::{Datum, Map};
 use crate::description::Description;
@@ -179,6 +179,17 @@ impl Run {
         changes: Changes,
         environment: Environment,
     ) -> Result<Self> {
+        Run::with_report(plan, parameters, None, changes, environment)
+    }
+
+    /// Does the same as [`Run::new`] for a trigger. The report replaces the values of its own parameters.
+    pub fn with_report(
+        plan: Arc<Plan>,
+        parameters: &BTreeMap<String, Value>,
+        report: Option<&ChangeReport>,
+        changes: Changes,
+        environment: Environment,
+    ) -> Result<Self> {
         plan.check(parameters)?;
         // The request has paid for its parameters. Without a charge of their own, they would count for every row that holds them.
         let request = Meter::new(usize::MAX, usize::MAX, None);
@@ -187,6 +198,14 @@ impl Run {
             .iter()
             .map(|name| parameter(name, &parameters[name])?.charged(&request));
         let mut context = Context::new(&plan, used.collect::<Result<_>>()?, changes, environment)?;
+        if let Some(report) = report {
+            for (position, name) in plan.needed_parameters().iter().enumerate() {
+                if let Some(value) = report.parameter(name) {
+                    context.parameters[position] = value?.charged(&context.meter)?;
+                }
+            }
+            context.last_records = report.deleted_records();
+        }
         context.profile = (plan.mode == Mode::Profile).then(|| Profile::of(&plan));
         let context = Arc::new(context);
         let work: Boxed<_> = match plan.mode {
@@ -327,7 +346,7 @@ impl Plan {
     }
 
     /// EXPLAIN only names the parameters.
-    fn needed_parameters(&self) -> &[String] {
+    pub fn needed_parameters(&self) -> &[String] {
         match self.mode {
             Mode::Explain => &[],
             Mode::Run | Mode::Profile => &self.parameters,

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use kotoba_graph::change::Selectors;
+use kotoba_graph::schema::{Phase, StoredStatement};
 use kotoba_graph::value::{Properties, Value};
 use kotoba_projections::{Call, Page, Row};
 
@@ -79,6 +80,48 @@ pub enum Request {
         job: Handle,
         rows: Option<Vec<Row>>,
     },
+    /// The reply is [`Reply::Maps`].
+    Automation(Box<AutomationRequest>),
+}
+
+/// A request that changes or lists the jobs or the triggers of a database.
+#[derive(Debug)]
+pub enum AutomationRequest {
+    CreateJob(NewJob),
+    CancelJob(String),
+    /// The rows of `apoc.periodic.list`.
+    ListJobs,
+    /// The rows of `SHOW JOBS`.
+    ShowJobs,
+    /// The rows of `SHOW TRIGGERS`.
+    ShowTriggers,
+    /// Without a name, the database is that of the statement.
+    Triggers {
+        database: Option<String>,
+        request: TriggerRequest,
+    },
+}
+
+#[derive(Debug)]
+pub struct NewJob {
+    pub name: String,
+    pub statement: StoredStatement,
+    pub rate_s: Option<u32>,
+    pub ends_on_error: bool,
+}
+
+#[derive(Debug)]
+pub enum TriggerRequest {
+    Install {
+        name: String,
+        statement: StoredStatement,
+        phase: Option<Phase>,
+    },
+    Drop(String),
+    DropAll,
+    Stop(String),
+    Start(String),
+    List,
 }
 
 #[derive(Debug)]

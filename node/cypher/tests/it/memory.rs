@@ -252,7 +252,7 @@ impl Memory {
                     Request::Settings | Request::List(_) | Request::StatementStatistics { .. } => {
                         Reply::Rows(Vec::new())
                     }
-                    Request::Status | Request::Transactions { .. } => Reply::Maps(Vec::new()),
+                    Request::Status | Request::Transactions { .. } | Request::Automation(_) => Reply::Maps(Vec::new()),
                     Request::StartCommit(_) => Reply::Succeeded(false),
                     Request::RenewInput | Request::Sleep(_) | Request::Command(_) => Reply::Done,
                     Request::Elapsed => Reply::Elapsed(Duration::ZERO),

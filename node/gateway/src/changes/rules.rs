@@ -102,7 +102,7 @@ impl Gateway {
         if source.has_options_of_level_3() {
             self.check_level_of_search_options()?;
         }
-        if source.options != DatabaseOptions::default() {
+        if source.needs_level_4() {
             self.check_level_of_options()?;
         }
         if self.schemas.level() >= LEVEL_OF_SUBSTRINGS {
@@ -120,6 +120,7 @@ impl Gateway {
             if may_create {
                 wanted.create_missing(&source)?;
                 wanted.set_options(source.options);
+                wanted.set_automation(source.automation.clone());
             }
             if wanted.version == newest.version {
                 if newest.fenced == newest.version {

@@ -13,6 +13,7 @@ use kotoba_state::kv::TxnId;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
+use super::automation::Duty;
 use super::usage::Usage;
 use super::{Failure, Rights, code};
 use crate::Gateway;
@@ -32,6 +33,8 @@ pub struct Activity {
     pub address: IpAddr,
     /// This is empty if the client has not logged in.
     pub user: String,
+    /// This is set if the database runs the transaction by itself.
+    pub duty: Option<Duty>,
     pub began: Instant,
     /// The option `transactionTimeoutMs` ends the transaction at this time, even if its client is silent.
     pub deadline: Option<Instant>,
@@ -85,9 +88,11 @@ impl Listed {
         rights: &dyn Rights,
         metadata: Properties,
         timeout: Option<Duration>,
+        duty: Option<Duty>,
     ) -> Self {
         let activity = Arc::new(Activity {
             deadline: timeout.map(|timeout| Instant::now() + timeout),
+            duty,
             address: rights.address(),
             user: rights.user().map(|user| user.name).unwrap_or_default(),
             ..Activity::anonymous(&gateway, client)
@@ -121,6 +126,7 @@ impl Activity {
             client,
             address: IpAddr::from([0; 4]),
             user: String::new(),
+            duty: None,
             began,
             deadline: None,
             terminated: CancellationToken::new(),

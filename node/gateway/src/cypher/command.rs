@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use kotoba_cypher::{Argument, Command, Counters, ErrorKind};
 use kotoba_graph::limits::shortened;
-use kotoba_graph::schema::{Definition, Refusal, Rule, Schema, State};
+use kotoba_graph::schema::{Definition, Kind, Refusal, Rule, Schema, State};
 use kotoba_graph::value::Properties;
 use kotoba_state::meta::{
     Actions, LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SEARCH_OPTIONS, LEVEL_OF_SUBSTRINGS,
@@ -89,6 +89,10 @@ impl Gateway {
         if definition.has_options_of_level_3() {
             self.check_level_of_search_options()?;
         }
+        let is_expiring = matches!(definition.kind, Kind::Expiring { .. });
+        if is_expiring {
+            self.check_level_of_automation()?;
+        }
         let is_level_low = self.schemas.level() < LEVEL_OF_LARGE_SCHEMAS;
         let definition = &match self.schemas.level() >= LEVEL_OF_SUBSTRINGS {
             true => definition.with_substrings(),
@@ -119,6 +123,12 @@ impl Gateway {
                 Err(refusal) => return Err(refusal.into()),
             };
             let rule = schema.named(&name).expect("the rule was created or found above");
+            if is_expiring && rule.definition != *definition {
+                let message = format!(
+                    "the index or constraint {name:?} exists with another definition or expiry: drop it, and then create this index"
+                );
+                return Err(Failure::new(code::INDEX_EXISTS, message));
+            }
             Ok((rule.id, is_new))
         };
         let (id, is_new) = self.change_schema(create).await??;
@@ -284,6 +294,9 @@ impl Gateway {
 pub(super) fn actions_of(command: &Command) -> Actions {
     match command {
         Command::Create { definition, .. } if definition.kind.is_constraint() => Actions::CREATE_CONSTRAINT,
+        Command::Create { definition, .. } if matches!(definition.kind, Kind::Expiring { .. }) => {
+            Actions::CREATE_INDEX | Actions::WRITING
+        }
         Command::Create { .. } | Command::CreateLookupIndex { .. } | Command::Repair { .. } => Actions::CREATE_INDEX,
         Command::Drop {
             is_constraint: true, ..
@@ -299,11 +312,15 @@ pub(super) fn describe(command: &Command, parameters: &Properties) -> Option<Str
     let resolve = |name: &Argument| shortened(name.resolve(parameters).unwrap_or_default());
     match command {
         Command::Create { name, definition, .. } => Some(format!(
-            "{} {}on {:?} {:?} is created",
+            "{} {}on {:?} {:?} is created{}",
             kind(definition.kind.is_constraint()),
             name.as_ref().map(|name| resolve(name) + " ").unwrap_or_default(),
             definition.label,
-            definition.properties
+            definition.properties,
+            match definition.kind {
+                Kind::Expiring { after_ms } => format!(", and its entities expire after {after_ms} ms"),
+                _ => String::new(),
+            }
         )),
         Command::Drop {
             name, is_constraint, ..

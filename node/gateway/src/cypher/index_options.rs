@@ -1,6 +1,6 @@
 //! Checks and applies the value behind `OPTIONS` of an index or a constraint.
 
-use kotoba_cypher::{Cell, Command, ErrorKind};
+use kotoba_cypher::{Cell, Command, ErrorKind, parse_duration};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::schema::Kind;
 use kotoba_graph::value::Value;
@@ -9,12 +9,15 @@ use super::{Failure, code};
 
 /// Neo4j divides the space of a point index by these settings. They change no result.
 const POINT_SYSTEMS: [&str; 4] = ["cartesian", "cartesian-3d", "wgs-84", "wgs-84-3d"];
+const SECONDS_OF_A_DAY: i128 = 86_400;
+const MAX_EXPIRY_DAYS: i128 = 100_000;
 
 /// Returns the command with its options applied. An option without an effect is refused, unless Neo4j accepts it.
 pub(super) fn configure(mut command: Command, options: Option<Cell>) -> Result<Command, Failure> {
     let Some(Value::Map(options)) = options.and_then(Cell::into_value) else {
         return Err(invalid("OPTIONS must be a map"));
     };
+    let has_one_property = matches!(&command, Command::Create { definition, .. } if definition.properties.len() == 1);
     // A lookup index has no kind.
     let mut kind = match &mut command {
         Command::Create { definition, .. } => Some(&mut definition.kind),
@@ -28,10 +31,23 @@ pub(super) fn configure(mut command: Command, options: Option<Cell>) -> Result<C
                 }
             }
             ("indexconfig", _) => return Err(invalid("the option indexConfig must be a map")),
+            ("expireafter", after) => match kind.as_deref_mut() {
+                Some(kind @ Kind::Range) if has_one_property => {
+                    let after_ms = milliseconds_of(after)?;
+                    *kind = Kind::Expiring { after_ms };
+                }
+                _ => {
+                    return Err(invalid(
+                        "only a range index on one property can have the option expireAfter",
+                    ));
+                }
+            },
             ("indexprovider", provider) => check_provider(kind.as_deref(), &provider)?,
             _ => {
                 let name = shortened(&name);
-                let message = format!("there is no option {name:?}: OPTIONS takes only indexConfig and indexProvider");
+                let message = format!(
+                    "there is no option {name:?}: OPTIONS takes only indexConfig, indexProvider and expireAfter"
+                );
                 // Programs know the other code from vector and full-text indexes.
                 let is_search = matches!(kind, Some(Kind::Search(_)));
                 let code = if is_search {
@@ -44,6 +60,27 @@ pub(super) fn configure(mut command: Command, options: Option<Cell>) -> Result<C
         }
     }
     Ok(command)
+}
+
+/// Months and years are refused, because their lengths vary.
+fn milliseconds_of(after: Value) -> Result<u64, Failure> {
+    let after = match after {
+        Value::String(text) => parse_duration(&text).ok(),
+        other => Some(other),
+    };
+    let milliseconds = match after {
+        Some(Value::Duration(after)) if after.months == 0 => {
+            let seconds = i128::from(after.days) * SECONDS_OF_A_DAY + i128::from(after.seconds);
+            let is_in_range = (0..=MAX_EXPIRY_DAYS * SECONDS_OF_A_DAY).contains(&seconds);
+            is_in_range.then(|| seconds as u64 * 1_000 + u64::from(after.nanoseconds.div_ceil(1_000_000)))
+        }
+        _ => None,
+    };
+    milliseconds.ok_or_else(|| {
+        invalid(&format!(
+            "the option expireAfter must be a duration of 0 to {MAX_EXPIRY_DAYS} days without months or years, such as 'PT1H' or 'P30D'"
+        ))
+    })
 }
 
 fn apply_setting(kind: Option<&mut Kind>, name: &str, value: &Value) -> Result<(), Failure> {
@@ -69,7 +106,9 @@ fn check_provider(kind: Option<&Kind>, provider: &Value) -> Result<(), Failure> 
         Some(Kind::Search(_)) => return Ok(()),
         Some(Kind::Text | Kind::Substrings) => "text-2.0",
         Some(Kind::Point) => "point-1.0",
-        Some(Kind::Range | Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_)) => "range-1.0",
+        Some(Kind::Range | Kind::Expiring { .. } | Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_)) => {
+            "range-1.0"
+        }
         None => "token-lookup-1.0",
     };
     let family = example.trim_end_matches(|character| character != '-');

@@ -179,7 +179,7 @@ fn with_blockers(mut rows: Vec<Properties>) -> Vec<Properties> {
     rows
 }
 
-fn row_of<const N: usize>(fields: [(&str, Value); N]) -> Properties {
+pub(super) fn row_of<const N: usize>(fields: [(&str, Value); N]) -> Properties {
     fields.map(|(name, value)| (name.to_owned(), value)).into()
 }
 
@@ -190,11 +190,11 @@ fn text<'a>(row: &'a Properties, field: &str) -> Option<&'a String> {
     }
 }
 
-fn text_or_null(value: Option<impl ToString>) -> Value {
+pub(super) fn text_or_null(value: Option<impl ToString>) -> Value {
     value.map_or(Value::Null, |value| Value::String(value.to_string()))
 }
 
-fn duration(time: Duration) -> Value {
+pub(super) fn duration(time: Duration) -> Value {
     Value::Duration(value::Duration {
         months: 0,
         days: 0,

@@ -5,6 +5,7 @@
 
 mod activity;
 mod audit;
+mod automation;
 mod command;
 mod contention;
 mod execution;
@@ -22,11 +23,14 @@ mod supervision;
 mod usage;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 pub use crate::failure::{Failure, code};
 pub(crate) use activity::Activities;
 pub use audit::{AuditRecord, AuditedAction};
+pub(crate) use automation::{AutomationState, Observed};
+pub use automation::{LastRun, ReportedRun};
 pub(crate) use contention::Contention;
 use futures::future::BoxFuture;
 use kotoba_cypher::{Administration, Cell, Counters, Description, Language, Listing, User};
@@ -40,7 +44,7 @@ pub use session::Session;
 pub(crate) use statements::Statements;
 
 use crate::admission::{Client, Grant};
-use crate::{Level, Reading};
+use crate::{Gateway, Level, Reading};
 
 /// A text with its parameters.
 pub struct Statement {
@@ -88,6 +92,9 @@ pub trait Rights: Send + Sync {
 
     /// Returns the rows of a list of users, roles, privileges or databases that the client may see.
     fn list(&self, listing: Listing) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>>;
+
+    /// Returns the gateway that opens the databases which a procedure names.
+    fn default_gateway(&self) -> Result<Arc<Gateway>, Failure>;
 
     /// Runs a command if the client may do so. Returns whether it has changed anything.
     fn administer<'a>(

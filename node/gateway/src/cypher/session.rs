@@ -27,6 +27,7 @@ use tokio::time::Instant;
 use self::held::Held;
 use super::activity::{Activity, Listed, Places};
 use super::audit::PendingOutcome;
+use super::automation::Duty;
 use super::contention::Fingerprint;
 use super::execution::{Attempt, Lost, Prepared, Progress};
 use super::statements::{Compiled, Planned};
@@ -71,6 +72,8 @@ pub struct Session {
     /// The metadata of the next transaction.
     metadata: Properties,
     pending_outcome: Option<PendingOutcome>,
+    /// This is set if the session has no client.
+    duty: Option<Duty>,
 }
 
 impl Session {
@@ -94,6 +97,15 @@ impl Session {
             listed: None,
             metadata: Properties::new(),
             pending_outcome: None,
+            duty: None,
+        }
+    }
+
+    pub(super) fn on_duty(self, duty: Duty) -> Self {
+        Session {
+            metadata: duty.metadata(),
+            duty: Some(duty),
+            ..self
         }
     }
 
@@ -154,7 +166,8 @@ impl Session {
             self.gateway.clone()
         };
         let metadata = mem::take(&mut self.metadata);
-        let listed = Listed::new(listed_in, self.client, rights, metadata, self.timeout_of_database());
+        let (timeout, duty) = (self.timeout_of_database(), self.duty.clone());
+        let listed = Listed::new(listed_in, self.client, rights, metadata, timeout, duty);
         let activity = self.listed.insert(listed).activity.clone();
         Attempt::new(self.gateway.clone(), self.client, options, activity)
     }
@@ -283,6 +296,7 @@ impl Session {
                 without_literals,
                 parameters,
                 bytes,
+                report: self.duty.as_ref().and_then(Duty::report).cloned(),
                 user: rights.user(),
                 is_admin: rights.is_admin(),
                 rights: Some(rights.clone()),
@@ -376,6 +390,7 @@ impl Session {
         };
         if let Err(failure) = &produced
             && failure.code == code::DATABASE_NOT_FOUND
+            && self.duty.is_none()
         {
             return Box::pin(self.begin_in_replacement(failure.clone(), statement.clone(), can_repeat)).await;
         }
@@ -517,11 +532,11 @@ impl Session {
     }
 
     async fn commit_attempt(&mut self) -> Result<Timestamp, Lost> {
-        let attempt = self.attempt.take().ok_or_else(ended)?;
+        let (mut attempt, activity) = (self.attempt.take().ok_or_else(ended)?, self.activity()?);
         if self.has_writes {
+            attempt = activity.unless_terminated(pin!(attempt.before_commit())).await?;
             self.confirm_rights().await?;
         }
-        let activity = self.activity()?;
         activity.set_closing(true);
         activity.check()?;
         self.is_committing.store(true, Ordering::Relaxed);

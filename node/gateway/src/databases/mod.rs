@@ -45,6 +45,7 @@ pub struct NewDatabase {
     /// Without a placement, the database gets the one that the settings name.
     pub placement: Option<Placement>,
     pub limits: DatabaseLimits,
+    pub are_jobs_off: bool,
     pub note: String,
 }
 
@@ -116,6 +117,8 @@ impl Gateway {
                 names: Default::default(),
                 neighbourhoods: Mutex::default(),
                 usage: DatabaseUsage::default(),
+                automation: self.automation.for_another_database(),
+                observed: None,
                 others: Mutex::default(),
                 closed: self.closed.clone(),
                 sequences: self.sequences.clone(),
@@ -134,7 +137,7 @@ impl Gateway {
         self.others().entry(database.0).or_insert_with(open).clone()
     }
 
-    fn others(&self) -> MutexGuard<'_, BTreeMap<u32, Arc<Gateway>>> {
+    pub(crate) fn others(&self) -> MutexGuard<'_, BTreeMap<u32, Arc<Gateway>>> {
         self.others.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -192,7 +195,7 @@ impl Gateway {
             None if self.schemas.level() >= LEVEL_OF_TENANTS => self.query_limits.default_placement,
             None => Placement::Spread,
         };
-        let has_options = placement != Placement::Spread || new.limits != DatabaseLimits::default();
+        let has_options = placement != Placement::Spread || new.limits != DatabaseLimits::default() || new.are_jobs_off;
         if has_options {
             self.check_level_of_options()?;
         }
@@ -206,6 +209,7 @@ impl Gateway {
                 schema.set_options(DatabaseOptions {
                     is_read_only: false,
                     limits: new.limits,
+                    are_jobs_off: new.are_jobs_off,
                     slots: DatabaseSlots::choose(placement, slots_of_databases(catalogue)),
                 });
                 row.schema = first_revision(&schema);

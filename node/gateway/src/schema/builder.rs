@@ -41,16 +41,17 @@ struct Building {
 }
 
 impl Gateway {
-    /// Supervises this member's transactions, and does the meta leader's work on indexes, databases and old records. Never returns.
+    /// Supervises this member's transactions, and does the meta leader's work on indexes, databases, old records and jobs. Never returns.
     pub fn work_in_background(self: Arc<Self>) -> BoxFuture<'static, ()> {
         Box::pin(async move {
-            let loops: [BoxFuture<'_, ()>; 6] = [
+            let loops: [BoxFuture<'_, ()>; 7] = [
                 self.build_indexes(),
                 Box::pin(self.build_in_other_databases()),
                 Box::pin(self.manage_databases()),
                 Box::pin(self.separate_in_background()),
                 Box::pin(self.copy_databases()),
                 Box::pin(self.supervise_transactions()),
+                Box::pin(self.run_automation()),
             ];
             join_all(loops).await;
         })

@@ -15,6 +15,8 @@
 //! | `R` receipt, in a slot that the request writes | client, sequence | [`crate::receipt::Receipt`] |
 //! | `F` position, in slot 0, from format level 2 on | | how far the changes of another cluster are applied |
 //! | `C` progress, in slot 0, from format level 4 on | | how many slots have no record with a large value in it |
+//! | `J` job, in the database's first slot, from format level 4 on | the job's place | its id, and its last due time that has taken effect |
+//! | `J` clock, in slot 0, from format level 4 on | 255 | how far a member's clock was behind, and when |
 //! | `P`, `U`, `X`, `S` | see [`index`] | |
 
 mod bytes;
@@ -198,6 +200,17 @@ const LARGE_VALUE: u8 = b'V';
 /// The key that says in how many slots all large values are stored beside their records.
 pub const SEPARATED_SLOTS: [u8; PREFIX_BYTES] = [0, 0, CONVERSION];
 const CONVERSION: u8 = b'C';
+
+/// The key that says how far a member's clock was behind the others.
+pub const CLOCK_LAG: [u8; PREFIX_BYTES + 1] = [0, 0, JOB, u8::MAX];
+const JOB: u8 = b'J';
+
+/// Returns the key that holds the last due time of the job at a place.
+pub fn job_progress(slot: Slot, place: u8) -> Vec<u8> {
+    let [high, low] = slot.number().to_be_bytes();
+    vec![high, low, JOB, place]
+}
+
 /// The kinds of the keys that hold records. Edges depend on nodes.
 pub const RECORD_KINDS: [u8; 2] = [Kind::Node.byte(), Kind::Out.byte()];
 
@@ -238,6 +251,7 @@ pub fn is_of_graph(key: &[u8]) -> bool {
         Kind::Receipt.byte(),
         POSITION,
         CONVERSION,
+        JOB,
         LARGE_VALUE,
         index::PROPERTY,
         index::UNIQUE,

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::by_label::ByLabel;
-use super::{Definition, Kind, Rule, Schema, Search, State};
+use super::{DatabaseOptions, Definition, Kind, Rule, Schema, Search, State};
 use crate::key;
 use crate::limits::{MAX_NAME_BYTES, shortened};
 
@@ -90,7 +90,9 @@ impl Schema {
         Ok(())
     }
 
-    /// The rules that are in force, for a graph that has none of their entries.
+    /// Returns the rules that are in force, for a restore or a copy, which has none of their entries.
+    ///
+    /// Jobs and expiry are paused, because they could delete what a recovery has just brought back.
     pub fn unbuilt(&self) -> Result<Schema, Refusal> {
         let mut schema = Schema::default();
         for rule in self.rules.iter().filter(|rule| rule.is_enforced()) {
@@ -102,7 +104,11 @@ impl Schema {
                 ..rule.clone()
             });
         }
-        schema.set_options(self.options);
+        schema.set_options(DatabaseOptions {
+            are_jobs_off: self.options.are_jobs_off || self.has_scheduled_work(),
+            ..self.options
+        });
+        schema.set_automation(self.automation.inherited());
         (schema.rules.len() <= MAX_RULES)
             .then_some(schema)
             .ok_or(Refusal::TooMany)
@@ -124,6 +130,7 @@ impl Schema {
         Schema {
             rules: settled.collect(),
             options: self.options,
+            automation: self.automation.inherited(),
             ..Schema::default()
         }
     }
@@ -230,6 +237,7 @@ impl Definition {
     /// A unique constraint has an index of its own.
     fn serves_as(&self, wanted: &Definition) -> bool {
         let does_the_same = std::mem::discriminant(&self.kind) == std::mem::discriminant(&wanted.kind)
+            || (self.kind.is_range() && wanted.kind.is_range())
             || (self.kind.is_unique() && wanted.kind == Kind::Range);
         does_the_same
             && self.search().map(Search::is_of_vectors) == wanted.search().map(Search::is_of_vectors)

@@ -4,6 +4,7 @@
 //! a version's fences are written all later commits follow its rules.
 
 mod area;
+mod automation;
 mod by_label;
 mod change;
 mod entry;
@@ -15,6 +16,7 @@ mod search;
 mod search_options;
 
 pub use area::Area;
+pub use automation::{Automation, Job, JobEnd, MAX_JOBS, MAX_TRIGGERS, Phase, StoredStatement, Trigger};
 pub use change::Refusal;
 pub use entry::{Entry, Violation};
 pub use language::Language;
@@ -31,6 +33,8 @@ use crate::record;
 const FORMAT: u8 = 1;
 /// The options of the database follow the fields of the first format. This needs format level 4.
 const FORMAT_WITH_OPTIONS: u8 = 2;
+/// The jobs and triggers follow the fields of the second format. This needs format level 4.
+const FORMAT_WITH_AUTOMATION: u8 = 3;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Schema {
@@ -42,6 +46,8 @@ pub struct Schema {
     last_id: u32,
     #[serde(skip)]
     pub options: DatabaseOptions,
+    #[serde(skip)]
+    pub automation: Automation,
     /// These are the first slots of all founding partitions but the first, ascending.
     #[serde(skip)]
     later_slots: Vec<Slot>,
@@ -90,6 +96,10 @@ pub enum Kind {
     ///
     /// Users and other clusters know it as [`Kind::Text`].
     Substrings,
+    /// A range index whose entities are deleted so long after the time in their property. This needs format level 4.
+    Expiring {
+        after_ms: u64,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -116,6 +126,10 @@ impl Kind {
 
     pub fn is_unique(&self) -> bool {
         matches!(self, Kind::Unique | Kind::Key)
+    }
+
+    pub fn is_range(&self) -> bool {
+        matches!(self, Kind::Range | Kind::Expiring { .. })
     }
 
     pub fn has_entries(&self) -> bool {
@@ -152,6 +166,14 @@ impl Schema {
                 let (schema, options) = postcard::from_bytes(body).map_err(record::Error::Malformed)?;
                 Schema { options, ..schema }
             }
+            Some((&FORMAT_WITH_AUTOMATION, body)) => {
+                let (schema, options, automation) = postcard::from_bytes(body).map_err(record::Error::Malformed)?;
+                Schema {
+                    options,
+                    automation,
+                    ..schema
+                }
+            }
             Some((format, _)) => return Err(record::Error::UnknownFormat(*format)),
         };
         let later_slots = first_slots
@@ -172,7 +194,9 @@ impl Schema {
     }
 
     pub fn encode(&self) -> Vec<u8> {
-        let encoded = if self.options == DatabaseOptions::default() {
+        let encoded = if !self.automation.is_empty() {
+            postcard::to_extend(&(self, self.options, &self.automation), vec![FORMAT_WITH_AUTOMATION])
+        } else if self.options == DatabaseOptions::default() {
             postcard::to_extend(self, vec![FORMAT])
         } else {
             postcard::to_extend(&(self, self.options), vec![FORMAT_WITH_OPTIONS])
@@ -210,6 +234,7 @@ impl Schema {
             later_slots: self.later_slots.clone(),
             serving_slots: self.serving_slots.clone(),
             by_label: ByLabel::default(),
+            automation: self.automation.clone(),
             ..*self
         }
     }

@@ -14,15 +14,34 @@ pub struct DatabaseOptions {
     pub is_read_only: bool,
     pub limits: DatabaseLimits,
     pub slots: DatabaseSlots,
+    /// The database runs no job, and nothing expires in it.
+    pub are_jobs_off: bool,
 }
 
 impl DatabaseOptions {
+    /// Sets a limit or the option `jobs`. The case of the name does not matter, and a null restores the default.
+    pub fn set(&mut self, name: &str, value: &Value) -> Result<(), String> {
+        if !name.eq_ignore_ascii_case("jobs") {
+            return self.limits.set(name, value);
+        }
+        self.are_jobs_off = match value {
+            Value::Null => false,
+            Value::String(text) if text.eq_ignore_ascii_case("on") => false,
+            Value::String(text) if text.eq_ignore_ascii_case("off") => true,
+            _ => return Err("the option jobs must be 'on' or 'off'".to_owned()),
+        };
+        Ok(())
+    }
+
     /// Returns the options that differ from their defaults, without the access mode.
     pub fn to_map(self) -> Properties {
         let mut map = self.limits.to_map();
         let placement = self.slots.placement();
         if placement != Placement::default() {
             map.insert("placement".to_owned(), Value::String(placement.to_string()));
+        }
+        if self.are_jobs_off {
+            map.insert("jobs".to_owned(), "off".into());
         }
         map
     }
@@ -62,7 +81,7 @@ impl DatabaseLimits {
         let found = all.into_iter().find(|(own, ..)| own.eq_ignore_ascii_case(name));
         let unknown = || {
             format!(
-                "a database has no option {:?}: its options are {names} and placement",
+                "a database has no option {:?}: its options are {names}, jobs and placement",
                 shortened(name)
             )
         };
@@ -122,7 +141,7 @@ mod tests {
         options.limits.set("MAXTRANSACTIONS", &Value::Integer(50)).unwrap();
         let mut schema = Schema::default();
         schema.set_options(options);
-        let bytes = [2, 1, 0, 0, 0, 0, 1, 50, 0, 0, 0, 0];
+        let bytes = [2, 1, 0, 0, 0, 0, 1, 50, 0, 0, 0, 0, 0];
         assert_eq!(schema.encode(), bytes);
         assert_eq!(Schema::decode(&bytes, &[]).unwrap(), schema);
         assert_eq!(schema.for_followers().unbuilt().unwrap(), schema);

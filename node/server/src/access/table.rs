@@ -150,6 +150,7 @@ pub const GRPC: [Call; 90] = [
     call("/kotoba.v1.PeerService/GetReadIndexes", Need::Member),
     call("/kotoba.v1.PeerService/GetTransaction", Need::Member),
     call("/kotoba.v1.PeerService/ListTransactions", Need::Member),
+    call("/kotoba.v1.PeerService/GetLastRuns", Need::Member),
     call("/kotoba.v1.PeerService/GetStatementStatistics", Need::Member),
     call("/kotoba.v1.PeerService/AskProjectionHost", Need::Member),
     call("/kotoba.v1.PeerService/RunFragment", Need::Member),

@@ -410,6 +410,7 @@ impl MemberRuntime {
             process.admission.clone(),
         );
         let owner = Arc::downgrade(process);
+        let gateway = gateway.with_observations(self.observed.clone());
         let gateway = gateway.with_sources(process.config.sources.clone());
         let gateway = gateway.with_status(move || Box::pin(super::report::of(owner.clone())));
         let gateway = self.gateway.get_or_init(|| Arc::new(gateway)).clone();

@@ -5,6 +5,7 @@
 //! Prometheus asks for. `/metrics` never waits for another member.
 
 mod admission;
+mod automation;
 mod cluster;
 mod connections;
 mod disk;
@@ -88,6 +89,7 @@ impl Metrics {
         if let Some(gateway) = running.gateway() {
             gateway.outcomes().register(registry);
             gateway.remote_caches().register(registry);
+            automation::register(registry, &gateway.reported_runs());
         }
     }
 

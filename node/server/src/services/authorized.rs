@@ -7,6 +7,7 @@ use std::task::{Context, Poll};
 use futures::future::{BoxFuture, Either};
 use futures::{Stream, StreamExt};
 use kotoba_cypher::{Administration, Listing};
+use kotoba_gateway::Gateway;
 use kotoba_gateway::admission::Client;
 use kotoba_gateway::cypher::{AuditRecord, AuditedAction, Failure, Rights, code};
 use kotoba_graph::value::{Properties, Value};
@@ -255,6 +256,10 @@ impl Rights for Caller {
 
     fn list(&self, listing: Listing) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>> {
         Box::pin(super::administration::list(self, listing))
+    }
+
+    fn default_gateway(&self) -> Result<Arc<Gateway>, Failure> {
+        super::administration::gateway_of(self)
     }
 
     fn administer<'a>(

@@ -373,11 +373,11 @@ fn unbuilt_schema(bytes: &[u8], level: u32) -> Option<(Vec<u8>, bool)> {
     let others = all.databases.values_mut().map(|listed| &mut listed.rules);
     for rules in others.chain([&mut all.default_rules]) {
         let schema = Schema::decode(rules, &[]).ok()?.unbuilt().ok()?;
-        let has_options = schema.options != DatabaseOptions::default();
+        let needs_level_4 = schema.needs_level_4();
         is_too_new |= level < LEVEL_OF_LARGE_SCHEMAS && schema.needs_level_2()
-            || level < LEVEL_OF_TENANTS && has_options
+            || level < LEVEL_OF_TENANTS && needs_level_4
             || level < LEVEL_OF_SEARCH_OPTIONS && schema.has_options_of_level_3();
-        *rules = if schema.rules.is_empty() && !has_options {
+        *rules = if schema.rules.is_empty() && !needs_level_4 {
             Vec::new()
         } else if level >= LEVEL_OF_SUBSTRINGS {
             schema.with_substrings().encode()

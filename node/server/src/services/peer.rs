@@ -16,12 +16,13 @@ use kotoba_proto::v1::peer_service_server::PeerService;
 use kotoba_proto::v1::{
     AssignRequest, AssignResponse, ChangeReplicasRequest, ChangeReplicasResponse, Envelope, GetLogEndsRequest,
     GetLogEndsResponse, GetMetaVoteRequest, GetStatusResponse, GetTransactionRequest, GetTransactionResponse,
-    LeaderStatusRequest, ListTransactionsRequest, ListTransactionsResponse, MetaAnswer, MetaCommand, NotedDigest,
-    ObserveReplicasRequest, ObserveReplicasResponse, ObservedReplica, PartPartition, PartitionRequest,
-    PartitionResponse, PartitionsRequest, PartitionsResponse, PassOnRequest, PassOnResponse, ProjectionHostRequest,
-    ProjectionHostResponse, ReadIndexesRequest, ReadIndexesResponse, ReplicaProgress, RunFragmentRequest,
-    RunFragmentResponse, SavedVote, StatementStatisticsRequest, StatementStatisticsResponse, TakeTimestampsRequest,
-    TakeTimestampsResponse, TellMarkRequest, TellMarkResponse, WriteFenceRequest, WriteFenceResponse,
+    LastRunsRequest, LastRunsResponse, LeaderStatusRequest, ListTransactionsRequest, ListTransactionsResponse,
+    MetaAnswer, MetaCommand, NotedDigest, ObserveReplicasRequest, ObserveReplicasResponse, ObservedReplica,
+    PartPartition, PartitionRequest, PartitionResponse, PartitionsRequest, PartitionsResponse, PassOnRequest,
+    PassOnResponse, ProjectionHostRequest, ProjectionHostResponse, ReadIndexesRequest, ReadIndexesResponse,
+    ReplicaProgress, RunFragmentRequest, RunFragmentResponse, SavedVote, StatementStatisticsRequest,
+    StatementStatisticsResponse, TakeTimestampsRequest, TakeTimestampsResponse, TellMarkRequest, TellMarkResponse,
+    WriteFenceRequest, WriteFenceResponse,
 };
 use kotoba_raft::{Group, MembershipError, ProposeError};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
@@ -234,6 +235,15 @@ impl PeerService for PeerEndpoint {
         let statements = gateway.map(|gateway| gateway.statement_statistics(request.reset));
         Ok(Response::new(StatementStatisticsResponse {
             statements: statements.unwrap_or_default(),
+        }))
+    }
+
+    async fn get_last_runs(&self, request: Request<LastRunsRequest>) -> Answer<LastRunsResponse> {
+        let request = request.into_inner();
+        let gateway = self.member(request.envelope.as_ref())?.gateway();
+        let runs = gateway.map(|gateway| gateway.encoded_last_runs(request.database));
+        Ok(Response::new(LastRunsResponse {
+            runs: runs.unwrap_or_default(),
         }))
     }
 

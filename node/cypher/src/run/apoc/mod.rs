@@ -5,6 +5,7 @@
 //! `node/tests/oracle` records.
 
 mod atomic;
+mod automation;
 mod coll;
 mod collation;
 mod create;
@@ -41,6 +42,7 @@ use crate::run::native::Group;
 
 pub const GROUPS: &[Group] = &[
     atomic::GROUP,
+    automation::GROUP,
     coll::GROUP,
     create::GROUP,
     cypher::GROUP,

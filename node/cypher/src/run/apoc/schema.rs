@@ -28,7 +28,11 @@ async fn assert(call: &Invocation<'_>) -> Result<()> {
     for rule in call.context.schema.rules.iter().filter(is_managed) {
         call.context.work(wanted.len()).await;
         missing.retain(|wanted| !serves_as(&rule.definition, wanted));
-        if !drops || wanted.iter().any(|wanted| serves_as(&rule.definition, wanted)) {
+        // A call cannot name the expiry of an index, so it must not drop one.
+        if !drops
+            || rule.expires_after_ms().is_some()
+            || wanted.iter().any(|wanted| serves_as(&rule.definition, wanted))
+        {
             rows.push(row(&rule.definition, "KEPT"));
             continue;
         }

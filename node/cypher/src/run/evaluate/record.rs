@@ -83,7 +83,9 @@ impl Evaluator<'_> {
         let (Input::Batch(batch), Some(column)) = (&self.input, subject.as_column()) else {
             return None;
         };
-        Some((column, slot_tables::subjects(batch.get(column), rows)?))
+        // The tables do not know the deleted nodes of a trigger.
+        let vector = batch.get(column).filter(|_| self.context.last_records.is_empty());
+        Some((column, slot_tables::subjects(vector, rows)?))
     }
 
     pub(super) async fn has_labels(&mut self, subject: &Expr, labels: &Labels, rows: &[Position]) -> Result<Values> {
@@ -137,10 +139,10 @@ impl Evaluator<'_> {
             .fetch(subject.as_column(), &subjects, rows, of_node, of_other)
             .await?;
         if !found.missed.is_empty() {
-            let test = async |node| {
-                context
-                    .lean_record(&node)
-                    .await?
+            let test = async |node: Entity| {
+                let record = context.lean_record(&node).await?;
+                record
+                    .or_else(|| context.last_records.get(&node.id()).cloned())
                     .map_or(Ok(Datum::Boolean(false)), |record| test(&record))
             };
             let missed = found.missed.iter().filter_map(|index| Entity::of(subjects.get(*index)));
@@ -329,7 +331,9 @@ pub fn field(subject: &Datum, key: &str) -> Result<Datum> {
 pub async fn entries<'a>(context: &Context, subject: &'a Datum) -> Result<Cow<'a, Map>> {
     context.work_on(subject.size()).await;
     match (subject, Entity::of(subject)) {
-        (_, Some(node @ Entity::Node(_))) if context.is_deleted(&node) => Ok(Cow::default()),
+        (_, Some(node @ Entity::Node(id))) if context.is_deleted(&node) && !context.last_records.contains_key(&id) => {
+            Ok(Cow::default())
+        }
         (_, Some(entity)) => {
             let record = context.live_record(&entity).await?;
             let properties = entity.decode(&record)?.properties;

@@ -9,6 +9,8 @@ use super::Rows;
 use crate::datum::{Datum, Map};
 use crate::language::Language;
 
+const MILLISECONDS_OF_A_DAY: u64 = 86_400_000;
+
 pub fn indexes(schema: &Schema) -> Rows {
     let row = |rule: &Rule| {
         let (state, percent) = match &rule.state {
@@ -95,7 +97,7 @@ fn index_type(kind: &Kind) -> &'static str {
         Kind::Point => "POINT",
         Kind::Search(search) if search.is_of_vectors() => "VECTOR",
         Kind::Search(_) => "FULLTEXT",
-        Kind::Range | Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_) => "RANGE",
+        Kind::Range | Kind::Expiring { .. } | Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_) => "RANGE",
     }
 }
 
@@ -105,7 +107,7 @@ fn provider(kind: &Kind) -> &'static str {
         Kind::Point => "point-1.0",
         Kind::Search(search) if search.is_of_vectors() => "vector-2.0",
         Kind::Search(_) => "fulltext-1.0",
-        Kind::Range | Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_) => "range-1.0",
+        Kind::Range | Kind::Expiring { .. } | Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_) => "range-1.0",
     }
 }
 
@@ -122,7 +124,21 @@ fn options(kind: &Kind) -> Datum {
         ("indexConfig".to_owned(), Value::Map(config).into()),
         ("indexProvider".to_owned(), provider(kind).into()),
     ];
-    Map::from(entries).into()
+    let mut options = Map::from(entries);
+    if let Kind::Expiring { after_ms } = kind {
+        options.insert("expireAfter".to_owned(), duration_text(*after_ms).into());
+    }
+    options.into()
+}
+
+fn duration_text(milliseconds: u64) -> String {
+    let duration = kotoba_temporal::Duration {
+        months: 0,
+        days: (milliseconds / MILLISECONDS_OF_A_DAY).cast_signed(),
+        seconds: (milliseconds % MILLISECONDS_OF_A_DAY / 1_000).cast_signed(),
+        nanoseconds: (milliseconds % 1_000 * 1_000_000).cast_signed(),
+    };
+    duration.to_string()
 }
 
 fn subject(definition: &Definition) -> [Datum; 3] {
@@ -175,6 +191,12 @@ pub fn creating_statement(naming: &str, definition: &Definition) -> String {
             };
             let (kind, config) = (index_type(kind), config_text(search));
             return format!("CREATE {kind} INDEX{naming} FOR {subject} ON {on} OPTIONS {{indexConfig: {{{config}}}}}");
+        }
+        Kind::Expiring { after_ms } => {
+            let after = duration_text(*after_ms);
+            return format!(
+                "CREATE RANGE INDEX{naming} FOR {subject} ON ({properties}) OPTIONS {{expireAfter: '{after}'}}"
+            );
         }
         Kind::Unique => "UNIQUE",
         Kind::Key => "KEY",

@@ -11,7 +11,7 @@ use crate::syntax::tree::{
     Yields,
 };
 
-const SHOWN: [(&[&str], &str); 8] = [
+const SHOWN: [(&[&str], &str); 10] = [
     (&["INDEXES", "INDEX"], "db.indexes"),
     (&["CONSTRAINTS", "CONSTRAINT"], "db.constraints"),
     (&["DATABASES", "DATABASE"], "dbms.databases"),
@@ -20,6 +20,8 @@ const SHOWN: [(&[&str], &str); 8] = [
     (&["CURRENT USER"], "kotoba.currentUser"),
     (&["USERS", "USER"], "kotoba.users"),
     (&["SETTINGS", "SETTING"], "kotoba.settings"),
+    (&["JOBS", "JOB"], "kotoba.jobs"),
+    (&["TRIGGERS", "TRIGGER"], "kotoba.triggers"),
 ];
 /// SHOW DATABASES has further columns only with YIELD.
 const DEFAULT_DATABASE_COLUMNS: usize = 13;
@@ -137,7 +139,7 @@ impl Parser<'_> {
         let builtin = shown.and_then(|(_, procedure)| Builtin::procedure(procedure));
         let builtin = builtin.ok_or_else(|| {
             self.expected(
-                "INDEXES, CONSTRAINTS, DATABASES, PROCEDURES, FUNCTIONS, SETTINGS, TRANSACTIONS, USERS, CURRENT USER, ROLES or PRIVILEGES",
+                "INDEXES, CONSTRAINTS, DATABASES, PROCEDURES, FUNCTIONS, SETTINGS, TRANSACTIONS, JOBS, TRIGGERS, USERS, CURRENT USER, ROLES or PRIVILEGES",
             )
         })?;
         let mut arguments = Vec::new();

@@ -28,6 +28,8 @@ pub(super) struct Batches {
     started_commits: VecDeque<JoinHandle<Result<Timestamp, Failure>>>,
     /// The time at which the present batch first asked for locks or lost to another transaction.
     pub first_conflict: Option<Instant>,
+    /// The attempt commits one batch. The thread and the grant of its statement cover its triggers.
+    pub is_batch: bool,
 }
 
 impl Attempt {
@@ -60,7 +62,7 @@ impl Attempt {
             }
         }
         let had_locks = self.locking.locks.is_some();
-        let written = run_to_completion(self.take_batch().write()).await;
+        let written = run_to_completion(self.take_batch().write_batch()).await;
         match written.map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))? {
             Ok(bookmark) => {
                 self.options.reading.bookmark = self.options.reading.bookmark.max(bookmark);
@@ -98,6 +100,10 @@ impl Attempt {
         }
     }
 
+    async fn write_batch(self: Box<Self>) -> Result<Timestamp, Lost> {
+        self.before_commit().await?.write().await
+    }
+
     /// Returns how much longer the present batch may wait for other transactions.
     fn time_for_retries(&mut self, on_failure: OnFailure) -> Duration {
         let since = self.batches.first_conflict.get_or_insert_with(Instant::now);
@@ -110,6 +116,7 @@ impl Attempt {
     fn take_batch(&mut self) -> Box<Attempt> {
         let mut batch = Attempt::new(self.gateway.clone(), self.client, self.options, self.activity.clone());
         mem::swap(&mut batch.transaction, &mut self.transaction);
+        batch.batches.is_batch = true;
         batch.locking = mem::take(&mut self.locking);
         batch.locking.note_writer(self.running().inputs.statement.fingerprint);
         batch
@@ -123,7 +130,7 @@ impl Attempt {
             return Ok(false);
         }
         let batch = self.take_batch();
-        let written = async move { batch.write().await.map_err(|lost| lost.failure) };
+        let written = async move { batch.write_batch().await.map_err(|lost| lost.failure) };
         self.batches
             .started_commits
             .push_back(tokio::spawn(on_own_thread(written)));

@@ -5,6 +5,7 @@ use std::time::Duration;
 use kotoba_graph::id::EntityId;
 use kotoba_graph::schema::Schema;
 use kotoba_state::ids::Timestamp;
+use kotoba_state::kv::Op;
 use kotoba_state::meta::{LEVEL_OF_FENCED_DROPS, LEVEL_OF_LARGE_TRANSACTIONS};
 use kotoba_transaction::completion::run_to_completion;
 use kotoba_transaction::lock::{LockSet, Locks};
@@ -39,7 +40,7 @@ impl From<Failure> for Lost {
 }
 
 impl Attempt {
-    /// Gives the client's bookmark. It runs to its end, also where its caller goes away.
+    /// Returns the client's bookmark. It runs to its end even if its caller goes away. [`Self::before_commit`] must come first.
     pub async fn commit(mut self: Box<Self>) -> Result<Timestamp, Lost> {
         if self.deadline.is_some_and(|deadline| Instant::now() >= deadline) {
             return Err(over_time().into());
@@ -81,9 +82,18 @@ impl Attempt {
         if let Some(locks) = self.locking.locks.as_ref().filter(|_| self.locking.is_promised) {
             locks.confirm_explicit().await.map_err(Failure::from)?;
         }
-        let (mutation, schema, claims) = self.mutation().await?;
+        // Without rules, the transaction has neither changes nor locks.
+        let Some(rules) = self.transaction.rules.take() else {
+            return Ok(self.bookmark_of_reads());
+        };
+        let schema = rules.schema.clone();
+        let progress = match self.activity.duty {
+            Some(_) => Box::pin(self.progress_of_duty(&schema)).await?,
+            None => None,
+        };
+        let (mutation, claims) = self.mutation(&schema).await?;
         self.gateway.check_fits_into_batch(&mutation)?;
-        let _pending = self.gateway.admit_entities(&mutation, &schema).await?;
+        let pending = self.gateway.admit_entities(&mutation, &schema).await?;
         let written = Vec::from_iter(mutation.writes.keys().cloned());
         let (mut writes, conditions, _) = to_write(
             mutation,
@@ -97,11 +107,13 @@ impl Attempt {
         .map_err(Failure::from)?;
         let has_claims = !claims.is_empty();
         writes.conditions.extend(claims);
+        writes.writes.extend(progress.map(|(key, value)| (key, Op::Put(value))));
         self.claims_unread = false;
         let error = match self.send(writes, &schema).await {
             Ok(bookmark) => {
                 self.locking.release().await;
-                return Ok(bookmark);
+                drop(pending);
+                return Ok(self.after_commit(rules, bookmark).await);
             }
             Err(error) => error,
         };

@@ -59,14 +59,13 @@ impl Attempt {
         Ok(())
     }
 
-    /// Returns what the commit writes, including index entries, and the schema that these follow.
+    /// Returns what the commit writes, including index entries.
     /// The conditions claim the unique values that were not read. A transaction without reads can share a group commit.
-    pub(super) async fn mutation(&mut self) -> Result<(Mutation, Arc<Schema>, Vec<Condition>), Failure> {
+    pub(super) async fn mutation(&mut self, schema: &Arc<Schema>) -> Result<(Mutation, Vec<Condition>), Failure> {
         self.claims_unread &= self.transaction.snapshot.is_none()
             && self.locking.locks.is_none()
             && self.transaction.changes.bytes() <= MAX_UNREAD_BYTES
             && self.gateway.schemas.level() >= LEVEL_OF_CLAIMS;
-        let schema = self.gateway.schemas.get()?.for_writers;
         self.gateway.check_writable()?;
         self.gateway.check_access(&schema.options)?;
         let mut indexing = mem::take(&mut self.transaction.changes).into_indexing(schema.clone())?;
@@ -84,13 +83,13 @@ impl Attempt {
                         kind: ConditionKind::Vacant,
                         guarded: false,
                     });
-                    return Ok((mutation, schema.clone(), claims.collect()));
+                    return Ok((mutation, claims.collect()));
                 }
                 Err(error) => {
                     if let Some(stored_entry) = indexing.stored_rival() {
                         self.confirm_holder(stored_entry.to_vec()).await?;
                     }
-                    return Err(Box::pin(self.confirmed(error.into(), &schema)).await);
+                    return Err(Box::pin(self.confirmed(error.into(), schema)).await);
                 }
             }
         }

@@ -63,9 +63,10 @@ impl Attempt {
             self.running().inputs.statement.clone(),
             mem::take(&mut self.transaction.changes),
         );
-        Ok(Run::new(
+        Ok(Run::with_report(
             statement.plan.clone(),
             &statement.parameters,
+            statement.report.as_deref(),
             changes,
             environment,
         )?)

@@ -129,6 +129,7 @@ impl Gateway {
             without_literals: Arc::default(),
             parameters: job.parameters,
             bytes: 0,
+            report: None,
             user: None,
             is_admin: false,
             rights: None,
@@ -185,8 +186,8 @@ impl Attempt {
     pub(super) async fn run_fragments(&mut self) -> Result<Vec<PartialResult>, Failure> {
         let (gateway, client) = (self.gateway.clone(), self.client);
         let statement = self.running().inputs.statement.clone();
-        // A long statement holds a thread that its fragments may wait for.
-        let may_delegate = !self.running().is_long;
+        // A long statement holds a thread that its fragments may wait for. The parameters of a trigger cannot be sent.
+        let may_delegate = !self.running().is_long && statement.report.is_none();
         let (Some(fragment), Some(text), true) = (&statement.plan.fragment, &statement.text, may_delegate) else {
             return Ok(Vec::new());
         };

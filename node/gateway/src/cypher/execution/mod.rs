@@ -13,6 +13,7 @@ mod replay;
 mod requests;
 mod statement;
 mod transaction;
+mod triggers;
 
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};

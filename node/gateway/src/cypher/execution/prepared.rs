@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use kotoba_cypher::{Plan, User};
+use kotoba_cypher::{ChangeReport, Plan, User};
 use kotoba_graph::value::Value;
 
 use crate::admission::Grant;
@@ -21,6 +21,8 @@ pub struct Prepared {
     pub without_literals: Arc<str>,
     pub parameters: BTreeMap<String, Value>,
     pub bytes: usize,
+    /// A trigger has this.
+    pub report: Option<Arc<ChangeReport>>,
     pub user: Option<User>,
     pub is_admin: bool,
     /// This is none for a fragment, and for a statement of the member itself.

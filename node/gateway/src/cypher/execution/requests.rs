@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use futures::future::BoxFuture;
-use kotoba_cypher::{Cell, Command, Counters, ErrorKind, Handle, Reply, Request};
+use kotoba_cypher::{AutomationRequest, Cell, Command, Counters, ErrorKind, Handle, Reply, Request};
 use kotoba_graph::key::DatabaseId;
 use kotoba_graph::limits::shortened;
 use kotoba_graph::value::{Properties, Value};
@@ -20,6 +20,7 @@ use crate::admission::Client;
 use crate::changes::EventCursor;
 use crate::cypher::activity::Activity;
 use crate::cypher::audit::AuditedAction;
+use crate::cypher::automation::{describe_change, only_its_graph};
 use crate::cypher::command::{actions_of, describe};
 use crate::cypher::contention::Fingerprint;
 use crate::cypher::import::{read_csv, shown};
@@ -42,7 +43,17 @@ impl Attempt {
             statement.rights()?.require(&self.gateway.name, Actions::LOAD)?;
             self.audit(&statement, AuditedAction::Load, &shown(url));
         }
+        let is_automatic = self.activity.duty.is_some() || statement.report.is_some();
+        if is_automatic
+            && matches!(
+                request,
+                Request::Transactions { .. } | Request::Command(_) | Request::ClearPlans
+            )
+        {
+            return Err(only_its_graph());
+        }
         Ok(match request {
+            Request::Automation(request) => Reply::Maps(Box::pin(self.automate(*request, &statement)).await?),
             Request::OpenCsv { url, delimiter } => self.gateway.open_csv(self.client, &url, delimiter).await?,
             Request::ReadCsv(handle) => read_csv(handle).await?,
             Request::ReadText(request) => self.gateway.read_text(self.client, *request).await?,
@@ -131,6 +142,29 @@ impl Attempt {
         })
     }
 
+    async fn automate(&mut self, request: AutomationRequest, statement: &Prepared) -> Result<Vec<Properties>, Failure> {
+        // A rollback does not undo a change, and another run could give other rows.
+        self.journal = None;
+        let change = describe_change(&request);
+        statement.is_unrepeatable.fetch_or(change.is_some(), Ordering::Relaxed);
+        let outcome = self
+            .gateway
+            .answer_automation(request, self.client, statement.rights()?)
+            .await;
+        if let Some(change) = change {
+            self.audit_change(statement, change, outcome.as_ref().err());
+        }
+        outcome
+    }
+
+    fn audit_change(&mut self, statement: &Prepared, change: String, failure: Option<&Failure>) {
+        let detail = match failure {
+            None => change,
+            Some(failure) => format!("failed ({}): {change}", failure.code),
+        };
+        self.audit(statement, AuditedAction::SchemaChange, &detail);
+    }
+
     /// A statement can repeat an action for each of its rows, and chooses the detail, so both are bounded.
     fn audit(&mut self, statement: &Prepared, action: AuditedAction, detail: &str) {
         let earlier = &mut self.running().audited_actions;
@@ -210,11 +244,7 @@ impl Attempt {
             }
             let outcome = self.gateway.run_command(command, &statement.parameters).await;
             if let Some(change) = describe(command, &statement.parameters) {
-                let detail = match &outcome {
-                    Ok(_) => change,
-                    Err(failure) => format!("failed ({}): {change}", failure.code),
-                };
-                self.audit(statement, AuditedAction::SchemaChange, &detail);
+                self.audit_change(statement, change, outcome.as_ref().err());
             }
             return outcome;
         };
@@ -259,13 +289,7 @@ impl Attempt {
 
 impl Prepared {
     fn rights(&self) -> Result<&dyn Rights, Failure> {
-        let missing = || {
-            Failure::new(
-                code::BROKEN,
-                "a statement of the member itself has asked for a client's rights",
-            )
-        };
-        self.rights.as_deref().ok_or_else(missing)
+        self.rights.as_deref().ok_or_else(only_its_graph)
     }
 }
 
@@ -293,6 +317,7 @@ pub async fn read_alone(
         without_literals: planned.compiled.without_literals,
         parameters,
         bytes: 0,
+        report: None,
         user: None,
         is_admin: false,
         rights: None,

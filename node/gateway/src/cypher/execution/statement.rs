@@ -157,7 +157,7 @@ impl Attempt {
         {
             return Ok((self, progress));
         }
-        let limit = self.gateway.query_limits.memory_bytes;
+        let (limit, is_batch) = (self.gateway.query_limits.memory_bytes, self.batches.is_batch);
         let Running {
             inputs: Inputs { statement, .. },
             is_long,
@@ -167,9 +167,11 @@ impl Attempt {
         *is_long = true;
         // A statement with batches must not fail halfway for lack of memory. The cache of reads takes a quarter more.
         let reserves_all = statement.plan.has_batches || statement.lacked_memory.load(Ordering::Relaxed);
-        memory
-            .take_thread(if reserves_all { limit + limit / 4 } else { 0 })
-            .await?;
+        if !is_batch {
+            memory
+                .take_thread(if reserves_all { limit + limit / 4 } else { 0 })
+                .await?;
+        }
         on_own_thread(async move {
             loop {
                 if let Some(progress) = self.steps().await? {

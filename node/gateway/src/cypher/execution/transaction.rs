@@ -4,6 +4,7 @@ use kotoba_cypher::Changes;
 use tokio::time::Instant;
 
 use super::Attempt;
+use super::triggers::CommitRules;
 use crate::admission::{Grant, UNCOUNTED_BYTES};
 use crate::cypher::Failure;
 use crate::cypher::read_set::ReadSet;
@@ -18,6 +19,8 @@ pub(super) struct Transaction {
     /// These are empty while a statement has them.
     pub changes: Changes,
     pub changes_grant: Option<Grant>,
+    /// These are chosen just before the commit.
+    pub rules: Option<CommitRules>,
 }
 
 impl Transaction {
@@ -28,6 +31,7 @@ impl Transaction {
             read_set: ReadSet::default(),
             changes: Changes::default(),
             changes_grant: None,
+            rules: None,
         }
     }
 }
@@ -41,7 +45,7 @@ impl Attempt {
     pub(super) fn count_changes(&mut self) -> Result<(), Failure> {
         let (budget, bytes) = (&self.gateway.admission.long_queries, self.transaction.changes.bytes());
         self.transaction.changes_grant = None;
-        if bytes > UNCOUNTED_BYTES {
+        if bytes > UNCOUNTED_BYTES && !self.batches.is_batch {
             self.transaction.changes_grant = Some(budget.take_now(self.client, bytes)?);
         }
         Ok(())

@@ -7,6 +7,7 @@ use kotoba_graph::schema::DatabaseOptions;
 
 use super::Session;
 use crate::admission::{Client, Grant};
+use crate::cypher::automation::Duty;
 use crate::cypher::{Failure, Options, Rights, code};
 
 impl Session {
@@ -45,7 +46,9 @@ impl Session {
 
     /// A transaction counts for its database from its first statement on, because that statement may choose another one.
     pub(super) fn take_place_of_database(&self, plan: &Plan) -> Result<(), Failure> {
-        if self.is_on_system || matches!(plan.command, Some(Command::Administration(_))) {
+        // A trigger that is refused is lost, and the transaction that has fired it may still hold its own place.
+        let is_trigger = matches!(self.duty, Some(Duty::Trigger { .. }));
+        if self.is_on_system || is_trigger || matches!(plan.command, Some(Command::Administration(_))) {
             return Ok(());
         }
         let activity = self.activity()?;

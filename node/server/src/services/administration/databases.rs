@@ -73,7 +73,7 @@ pub async fn run(
     let placement = take_placement(&mut options, command)?;
     // This refuses a wrong option before anything is changed.
     let mut initial = DatabaseOptions::default();
-    set_limits(&mut initial, &options).map_err(invalid)?;
+    set_options(&mut initial, &options).map_err(invalid)?;
     let caller = caller.clone().about(&name);
     let command = command.clone();
     let default = gateway.clone();
@@ -101,7 +101,7 @@ pub async fn run(
                         existing,
                         note: String::new(),
                     };
-                    let change = |own: &mut _| set_limits(own, &options).expect("the limits were checked above");
+                    let change = |own: &mut _| set_options(own, &options).expect("the options were checked above");
                     let begun = gateway.begin_copy(copy, change).await;
                     awaited_copy = begun.clone().ok().flatten().filter(|_| waits);
                     (begun.map(|number| number.is_some()), what)
@@ -109,6 +109,7 @@ pub async fn run(
                     let new = NewDatabase {
                         placement,
                         limits: initial.limits,
+                        are_jobs_off: initial.are_jobs_off,
                         note: String::new(),
                     };
                     (gateway.create_database(&name, existing, new).await, what)
@@ -137,6 +138,7 @@ pub async fn run(
         for (option, value) in &options {
             detail += &match value {
                 Value::Integer(number) => format!(", {option} is {number}"),
+                Value::String(text) => format!(", {option} is {text}"),
                 _ => format!(", {option} is removed"),
             };
         }
@@ -190,7 +192,7 @@ async fn alter(
     name: &str,
     if_exists: bool,
     is_read_only: Option<bool>,
-    limits: &Properties,
+    changes: &Properties,
 ) -> Result<bool, Failure> {
     if name == SYSTEM_DATABASE {
         return Err(invalid(
@@ -203,13 +205,11 @@ async fn alter(
     };
     let change = |options: &mut DatabaseOptions| {
         options.is_read_only = is_read_only.unwrap_or(options.is_read_only);
-        set_limits(options, limits).expect("the caller has checked the limits");
+        set_options(options, changes).expect("the caller has checked the options");
     };
     gateway.change_options(change).await
 }
 
-fn set_limits(options: &mut DatabaseOptions, limits: &Properties) -> Result<(), String> {
-    limits
-        .iter()
-        .try_for_each(|(name, value)| options.limits.set(name, value))
+fn set_options(options: &mut DatabaseOptions, changes: &Properties) -> Result<(), String> {
+    changes.iter().try_for_each(|(name, value)| options.set(name, value))
 }

@@ -47,7 +47,7 @@ fn database_name(name: &Argument, parameters: &Properties) -> Result<String, Fai
     Ok(normal_database_name(name.resolve(parameters)?))
 }
 
-fn gateway_of(caller: &Caller) -> Result<Arc<Gateway>, Failure> {
+pub(super) fn gateway_of(caller: &Caller) -> Result<Arc<Gateway>, Failure> {
     endpoint_of(caller).gateway().map_err(failure)
 }
 

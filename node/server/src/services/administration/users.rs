@@ -90,6 +90,9 @@ pub async fn run(caller: &Caller, command: &UserCommand, parameters: &Properties
             of_profile.extend(profile_changes(name, None, settings, parameters)?);
             let role = role_of_new_users(&catalogue);
             let change = set(name, Some(role), Some(hash(password).await?));
+            if users.contains_key(name) {
+                gateway_of(caller)?.end_jobs_of(name).await?;
+            }
             (
                 change,
                 format!("user {name}: the role is {}, the password is set", role.name()),

@@ -1,0 +1,248 @@
+//! Deletes the entities of indexes with the option `expireAfter`, on the member that leads the meta group.
+//!
+//! One transaction finds candidates in the index. Another one reads them by id, tests them again, and deletes them. Its commit
+//! thus conflicts with a renewal of these entities, but not with other writers of the index.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use kotoba_cypher::{Cell, Counters};
+use kotoba_graph::key::DatabaseId;
+use kotoba_graph::quoting::quoted;
+use kotoba_graph::schema::{Definition, Rule};
+use kotoba_graph::value::{Properties, Value};
+use tokio::time::{Instant, sleep};
+use tracing::warn;
+
+use super::clocks::{Clocks, Lag};
+use super::jobs::is_passing;
+use super::listing::utc_time;
+use super::{Duty, Subject};
+use crate::Gateway;
+use crate::cypher::Failure;
+
+const LOOK_EVERY: Duration = Duration::from_secs(1);
+/// After a pass without a backlog, the leader rests at least so many times as long as it has worked.
+const REST_FACTOR: u32 = 4;
+const CANDIDATES_OF_A_TURN: usize = 4_000;
+const ENTITIES_OF_A_TRANSACTION: usize = 500;
+/// A smaller number is probably in seconds. As milliseconds, this one is in 1973.
+const LEAST_MILLISECONDS: i64 = 100_000_000_000;
+/// A turn ends after so many of its transactions have failed.
+const FAILURES_OF_A_TURN: usize = 32;
+const MAX_UNDELETABLE: usize = 1_000;
+const RETRY_UNDELETABLE_AFTER: Duration = Duration::from_secs(600);
+
+/// The entities of an index whose deletion has failed by itself, by their element ids. They must not hold up the others.
+type Undeletable = BTreeMap<String, (Instant, Failure)>;
+
+type UndeletableByIndex = BTreeMap<(DatabaseId, u32), Undeletable>;
+
+/// One turn of one index.
+struct Turn<'a> {
+    gateway: &'a Arc<Gateway>,
+    index: &'a Rule,
+    /// The bounds of the values that have expired, as the parameters of the statements.
+    bounds: Properties,
+    undeletable: &'a mut Undeletable,
+    oldest_ms: Option<i64>,
+    deleted: u64,
+}
+
+impl Gateway {
+    /// Never returns.
+    pub(super) async fn expire_entities(self: &Arc<Self>) {
+        let (mut undeletable, mut said) = (UndeletableByIndex::new(), String::new());
+        loop {
+            let began = Instant::now();
+            match self.expire_in_all_databases(&mut undeletable).await {
+                Ok(true) => continue,
+                Ok(false) => {}
+                Err(failure) if failure.message == said => {}
+                Err(failure) => {
+                    said = failure.message;
+                    warn!(error = said, "expiry waits");
+                }
+            }
+            sleep((began.elapsed() * REST_FACTOR).clamp(LOOK_EVERY, 10 * LOOK_EVERY)).await;
+        }
+    }
+
+    /// Gives each index one turn. Returns whether one of them has a backlog.
+    async fn expire_in_all_databases(self: &Arc<Self>, undeletable: &mut UndeletableByIndex) -> Result<bool, Failure> {
+        let mut indexes = Vec::new();
+        for gateway in self.databases_to_automate() {
+            if let Ok(schema) = gateway.schemas.get() {
+                indexes.extend(
+                    schema
+                        .newest
+                        .expiring_indexes()
+                        .map(|index| (gateway.clone(), index.clone())),
+                );
+            }
+        }
+        let ids = Vec::from_iter(indexes.iter().map(|(gateway, index)| (gateway.database(), index.id)));
+        undeletable.retain(|id, _| ids.contains(id));
+        let mut has_backlog = false;
+        // Another leader may have stored a lag since the last pass.
+        let mut known_lag = None;
+        for ((gateway, index), id) in indexes.iter().zip(ids) {
+            let Some(clocks) = self.clocks() else { break };
+            let lag = self.renew_lag(known_lag, clocks).await?;
+            known_lag = Some(lag);
+            let Ok(schema) = gateway.schemas.get().map(|decoded| decoded.newest) else {
+                continue;
+            };
+            if schema.is_expiring(index.id) && schema.is_usable(index) && gateway.why_paused(&schema).is_none() {
+                let undeletable = undeletable.entry(id).or_default();
+                has_backlog |= gateway.expire(index, clocks, lag, undeletable).await;
+            }
+        }
+        Ok(has_backlog)
+    }
+
+    /// Returns whether more entities of the index have expired.
+    async fn expire(self: &Arc<Self>, index: &Rule, clocks: Clocks, lag: Lag, undeletable: &mut Undeletable) -> bool {
+        let after_ms = index.expires_after_ms().unwrap_or(u64::MAX);
+        let safe_ms = lag.safe_time_ms(clocks, after_ms);
+        let mut turn = Turn {
+            gateway: self,
+            index,
+            bounds: bounds_until(safe_ms.cast_signed().saturating_sub_unsigned(after_ms)),
+            undeletable,
+            oldest_ms: None,
+            deleted: 0,
+        };
+        let outcome = turn.run().await;
+        let due_ms = turn
+            .oldest_ms
+            .map_or(safe_ms, |oldest_ms| after_ms.saturating_add_signed(oldest_ms));
+        let delay = Duration::from_millis(clocks.median_ms.saturating_sub(due_ms));
+        let of_entity = turn.undeletable.values().next().map(|(_, failure)| failure);
+        let subject = Subject::Expiry(index.id);
+        self.note_run(subject, delay, outcome.as_ref().err().or(of_entity));
+        self.update_last_run(subject, |run| run.expired += turn.deleted);
+        outcome == Ok(true) && turn.deleted > 0
+    }
+}
+
+fn bounds_until(last_ms: i64) -> Properties {
+    let bounds = [
+        ("firstNumber", Value::Integer(LEAST_MILLISECONDS)),
+        ("lastNumber", Value::Integer(last_ms)),
+        ("lastTime", utc_time(last_ms)),
+    ];
+    bounds.map(|(name, value)| (name.to_owned(), value)).into()
+}
+
+/// Returns the conditions under which the entity `e` has expired. There is one for each type of its property.
+fn conditions(definition: &Definition) -> [String; 2] {
+    let value = format!("e.{}", quoted(&definition.properties[0]));
+    [
+        format!("{value} <= $lastTime"),
+        format!("{value} >= $firstNumber AND {value} <= $lastNumber"),
+    ]
+}
+
+fn milliseconds_of(value: &Value) -> Option<i64> {
+    match value {
+        Value::Integer(integer) => Some(*integer),
+        Value::Float(float) => Some(*float as i64),
+        Value::DateTime(time) => Some(time.seconds.saturating_mul(1_000)),
+        _ => None,
+    }
+}
+
+impl Turn<'_> {
+    /// Returns whether there may be more candidates than this turn has taken.
+    async fn run(&mut self) -> Result<bool, Failure> {
+        let (mut pages, mut has_more) = (Vec::new(), false);
+        for condition in conditions(&self.index.definition) {
+            let ids = self.candidates(&condition).await?;
+            has_more |= ids.len() == CANDIDATES_OF_A_TURN;
+            pages.extend(ids.chunks(ENTITIES_OF_A_TRANSACTION).map(<[String]>::to_vec));
+        }
+        let undeletable = self.undeletable.iter();
+        let to_retry = undeletable.filter(|(_, (tried, _))| tried.elapsed() > RETRY_UNDELETABLE_AFTER);
+        pages.extend(to_retry.map(|(id, _)| vec![id.clone()]));
+        pages.reverse();
+        let mut failures = 0;
+        while let Some(mut ids) = pages.pop() {
+            let Err(failure) = self.delete(&ids).await else {
+                self.undeletable.remove(&ids[0]);
+                continue;
+            };
+            failures += 1;
+            let is_full = self.undeletable.len() >= MAX_UNDELETABLE && !self.undeletable.contains_key(&ids[0]);
+            if is_passing(&failure) || is_full || failures > FAILURES_OF_A_TURN {
+                return Err(failure);
+            }
+            if ids.len() > 1 {
+                pages.push(ids.split_off(ids.len() / 2));
+                pages.push(ids);
+                continue;
+            }
+            let message = format!(
+                "the entity with the element id {} cannot be deleted: {}",
+                ids[0], failure.message
+            );
+            let failure = Failure::new(failure.code, message);
+            self.undeletable.insert(ids.remove(0), (Instant::now(), failure));
+        }
+        Ok(has_more)
+    }
+
+    /// Returns the element ids of the oldest entities that meet a condition.
+    async fn candidates(&mut self, condition: &str) -> Result<Vec<String>, Failure> {
+        let definition = &self.index.definition;
+        let (label, property) = (quoted(&definition.label), quoted(&definition.properties[0]));
+        let pattern = match definition.of_edges {
+            true => format!("()-[e:{label}]->()"),
+            false => format!("(e:{label})"),
+        };
+        let text = format!(
+            "MATCH {pattern} WHERE {condition} AND NOT elementId(e) IN $ids \
+             RETURN elementId(e), e.{property} ORDER BY e.{property} LIMIT {CANDIDATES_OF_A_TURN}"
+        );
+        let skipped = Vec::from_iter(self.undeletable.keys().cloned());
+        let (rows, _) = self.perform(text, &skipped).await?;
+        let mut ids = Vec::with_capacity(rows.len());
+        for row in rows {
+            if let [Cell::Value(Value::String(id)), Cell::Value(value)] = &row[..] {
+                self.oldest_ms = self.oldest_ms.into_iter().chain(milliseconds_of(value)).min();
+                ids.push(id.clone());
+            }
+        }
+        Ok(ids)
+    }
+
+    async fn delete(&mut self, ids: &[String]) -> Result<(), Failure> {
+        let definition = &self.index.definition;
+        let [of_times, of_numbers] = conditions(definition);
+        let (pattern, is_indexed) = match definition.of_edges {
+            true => ("()-[e]->()", "true".to_owned()),
+            false => ("(e)", format!("e:{}", quoted(&definition.label))),
+        };
+        // The planner does not look into the CASE, so it cannot read the index instead of the ids.
+        let text = format!(
+            "UNWIND $ids AS id MATCH {pattern} WHERE elementId(e) = id \
+             AND CASE WHEN {is_indexed} THEN {of_times} OR {of_numbers} END DETACH DELETE e"
+        );
+        let (_, counters) = self.perform(text, ids).await?;
+        self.deleted += match definition.of_edges {
+            true => counters.relationships_deleted,
+            false => counters.nodes_deleted,
+        };
+        Ok(())
+    }
+
+    async fn perform(&self, text: String, ids: &[String]) -> Result<(Vec<Vec<Cell>>, Counters), Failure> {
+        let mut parameters = self.bounds.clone();
+        let ids = ids.iter().map(|id| Value::from(id.as_str()));
+        parameters.insert("ids".to_owned(), Value::List(ids.collect()));
+        let duty = Duty::Expiry { index: self.index.id };
+        let (rows, summary) = self.gateway.perform(duty, text, parameters).await?;
+        Ok((rows, summary.counters))
+    }
+}

@@ -213,6 +213,38 @@ tests:
             exp_annotations:
               summary: "members of c run 2 versions"
               description: "An upgrade has stopped halfway: `kubectl get kotobaclusters` says what it waits for."
+  - name: a job keeps failing, expiry is behind, and a trigger is too slow
+    interval: 1m
+    input_series:
+      - {series: 'kotoba_automation_failures{namespace="n", cluster="c", database="d", kind="job", name="totals"}', values: '1x30'}
+      - {series: 'kotoba_automation_failures{namespace="n", cluster="c", database="d", kind="trigger", name="check"}', values: '2x30'}
+      - {series: 'kotoba_automation_delay_seconds{namespace="n", cluster="c", database="d", kind="expiry", name="old"}', values: '3600x30'}
+      - {series: 'kotoba_automation_delay_seconds{namespace="n", cluster="c", database="d", kind="expiry", name="new"}', values: '2x30'}
+      - {series: 'kotoba_trigger_runs_lost_total{namespace="n", cluster="c", database="d", name="slow"}', values: '0x15 4x15'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: KotobaAutomationFailing, exp_alerts: []}
+      - {eval_time: 10m, alertname: KotobaTriggerRunsLost, exp_alerts: []}
+      - eval_time: 20m
+        alertname: KotobaAutomationFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: n, cluster: c, database: d, kind: job, name: totals}
+            exp_annotations:
+              summary: "the job totals in the database d of c keeps failing"
+              description: "SHOW JOBS or SHOW TRIGGERS in that database gives the error."
+      - eval_time: 20m
+        alertname: KotobaExpiryBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: n, cluster: c, database: d, name: old}
+            exp_annotations:
+              summary: "the expiry of the index old in the database d of c is 1h 0m 0s behind"
+              description: "Data are created faster than they can be deleted, or the clock of a member is behind. The log of the meta leader reports such a clock."
+      - eval_time: 20m
+        alertname: KotobaTriggerRunsLost
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: n, cluster: c, database: d, name: slow}
+            exp_annotations:
+              summary: "the trigger slow in the database d of c has missed transactions"
+              description: "It has failed after their commit, or it is too slow for their rate. SHOW TRIGGERS in that database gives the error."
   - name: a certificate ends
     interval: 1m
     input_series:

@@ -130,6 +130,29 @@ groups:
         annotations:
           summary: "the archive of {{ $labels.cluster }} is {{ $value | humanizeDuration }} behind"
           description: "That is more than half of the retention of changes. Beyond the retention, the archive has a gap until the next backup. The condition Archiving of the schedule says why it lags."
+      # A trigger may refuse single transactions on purpose.
+      - alert: KotobaAutomationFailing
+        expr: >-
+          max by (namespace, cluster, database, kind, name)
+          (kotoba_automation_failures{kind!="trigger"} > 0 or kotoba_automation_failures{kind="trigger"} >= 10)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "the {{ $labels.kind }} {{ $labels.name }} in the database {{ $labels.database }} of {{ $labels.cluster }} keeps failing"
+          description: "SHOW JOBS or SHOW TRIGGERS in that database gives the error."
+      - alert: KotobaExpiryBehind
+        expr: max by (namespace, cluster, database, name) (kotoba_automation_delay_seconds{kind="expiry"}) > 900
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "the expiry of the index {{ $labels.name }} in the database {{ $labels.database }} of {{ $labels.cluster }} is {{ $value | humanizeDuration }} behind"
+          description: "Data are created faster than they can be deleted, or the clock of a member is behind. The log of the meta leader reports such a clock."
+      - alert: KotobaTriggerRunsLost
+        expr: sum by (namespace, cluster, database, name) (increase(kotoba_trigger_runs_lost_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "the trigger {{ $labels.name }} in the database {{ $labels.database }} of {{ $labels.cluster }} has missed transactions"
+          description: "It has failed after their commit, or it is too slow for their rate. SHOW TRIGGERS in that database gives the error."
       - alert: KotobaVersionsDiffer
         expr: count by (namespace, cluster) (count by (namespace, cluster, version) (kotoba_build_info)) > 1
         for: 1h

@@ -62,7 +62,7 @@ def maintain(cluster: Cluster, driver: Driver, store: str, stop: threading.Event
     while not stop.wait(MAINTENANCE_INTERVAL_S):
         require_success(cluster, "backup", "create", store, "--verify", "--keep", "2")
         mix.run_algorithm(driver)
-        mix.require_unchanged_size(driver)
+        mix.require_steady_size(driver)
 
 
 def take_peak_memory_bytes(process: Path) -> int:
@@ -127,7 +127,7 @@ def run(options: argparse.Namespace, folder: Path, curves: Curves) -> list[str]:
             mix.create_graphs(driver)
             require_success(cluster, "backup", "create", store)
             measure(cluster, driver, store, options, curves)
-            mix.require_unchanged_size(driver)
+            mix.require_steady_size(driver)
         require_success(cluster, "index", "check")
         require_success(cluster, "health")
         lines = [f"{member.name}: {line}" for member in cluster.members for line in member.log.read_text().splitlines()]

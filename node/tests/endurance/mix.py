@@ -1,4 +1,4 @@
-"""The graph of each database, and the statements that run on it. No statement changes the size of the graph."""
+"""The graph of each database, and the statements that run on it. Clients only add posts, and expiry removes them."""
 
 import threading
 import time
@@ -13,33 +13,44 @@ USERS = 5_000
 DIMENSIONS = 32
 WORDS = 2_000
 LOAD_BATCH = 250
+# At the default rate, the clients write as many posts in this time as the graph has at its start.
+POST_LIFE_S = 400
+# The oldest post may be so much older or younger than its life.
+EXPIRY_TOLERANCE_S = 20
 
 SCHEMA = [
     "CREATE CONSTRAINT FOR (u:User) REQUIRE u.id IS UNIQUE",
-    "CREATE INDEX FOR (p:Post) ON (p.written)",
+    f"CREATE INDEX FOR (p:Post) ON (p.written) OPTIONS {{expireAfter: 'PT{POST_LIFE_S}S'}}",
     "CREATE FULLTEXT INDEX words FOR (p:Post) ON EACH [p.text]",
     "CREATE VECTOR INDEX meanings FOR (p:Post) ON p.embedding",
     "CALL db.awaitIndexes(60)",
+    "CALL apoc.periodic.repeat('posts', 'MATCH (u:User {id: 0}) SET u.posts = COUNT { (:Post) }', 5)",
 ]
-CREATE_USERS = """
+INSTALL_TRIGGER = "CALL apoc.trigger.install($name, 'length', 'UNWIND $assignedLabels.Post AS p SET p.length = size(p.text)', {})"
+CREATE_USERS = f"""
     UNWIND $rows AS row
-    CREATE (:User {id: row.id, visits: 0})-[:WROTE]->(:Post {text: row.text, embedding: row.embedding, written: datetime()})"""
+    WITH row, datetime() - duration({{seconds: rand() * {POST_LIFE_S}}}) AS written
+    CREATE (:User {{id: row.id, visits: 0}})-[:WROTE]->(:Post {{text: row.text, embedding: row.embedding, written: written}})"""
 CREATE_FOLLOWS = "UNWIND $rows AS row MATCH (u:User {id: row.id}), (v:User {id: row.other}) CREATE (u)-[:FOLLOWS]->(v)"
 
 # Each of these statements returns at least one row.
 WRITES = [
-    """MATCH (u:User {id: $id})-[:WROTE]->(old) DETACH DELETE old
+    """MATCH (u:User {id: $id})
        CREATE (u)-[:WROTE]->(:Post {text: $text, embedding: $embedding, written: datetime()}) RETURN u.id""",
     "MATCH (u:User {id: $id})-[old:FOLLOWS]->(), (v:User {id: $other}) DELETE old CREATE (u)-[:FOLLOWS]->(v) RETURN u.id",
     "MATCH (u:User {id: $id}) SET u.visits = u.visits + 1 RETURN u.visits",
 ]
 READS = [
     "MATCH (u:User {id: $id}) RETURN u",
-    "MATCH (:User {id: $id})-[:FOLLOWS*1..3]-()-[:WROTE]->(p) RETURN p.text",
+    "MATCH (u:User {id: $id}) OPTIONAL MATCH (u)-[:FOLLOWS*1..3]-()-[:WROTE]->(p) RETURN p.text",
     "MATCH (p:Post) WHERE p.written IS NOT NULL RETURN p.text ORDER BY p.written DESC LIMIT 10",
     "CALL db.index.fulltext.queryNodes('words', $text, {limit: 10}) YIELD node RETURN node.written",
     "CALL db.index.vector.queryNodes('meanings', 10, $embedding) YIELD node RETURN node.written",
 ]
+SIZE = """
+    MATCH (p:Post) WITH count(p) AS posts, count(p.length) AS stamped, min(p.written) AS oldest
+    RETURN COUNT { (:User) } AS users, COUNT { ()-[:FOLLOWS]->() } AS follows, posts, COUNT { ()-[:WROTE]->() } AS authored, stamped,
+      duration.inSeconds(oldest, datetime()).seconds AS oldestSeconds"""
 ALGORITHM = [
     "CALL gds.graph.project('follows', 'User', 'FOLLOWS')",
     "CALL gds.pageRank.stream('follows') YIELD score RETURN max(score)",
@@ -62,6 +73,7 @@ def create_graphs(driver: Driver) -> None:
         driver.execute_query("CREATE DATABASE $name IF NOT EXISTS", name=database)
         for statement in SCHEMA:
             driver.execute_query(statement, database_=database)
+        driver.execute_query(INSTALL_TRIGGER, name=database, database_="system")
         rows = [parameters_for(user, random) for user in range(USERS)]
         for statement in [CREATE_USERS, CREATE_FOLLOWS]:
             for first in range(0, USERS, LOAD_BATCH):
@@ -74,11 +86,15 @@ def run_algorithm(driver: Driver) -> None:
             driver.execute_query(statement, database_=database)
 
 
-def require_unchanged_size(driver: Driver) -> None:
+def require_steady_size(driver: Driver) -> None:
+    """Checks that the users are all there, and that the posts are exactly those of their life."""
     for database in DATABASES:
-        [counts] = driver.execute_query("RETURN COUNT { () }, COUNT { ()-->() }", database_=database).records
-        if counts.values() != [2 * USERS, 2 * USERS]:
-            raise Failure(f"{database} has {counts[0]} nodes and {counts[1]} relationships, instead of {2 * USERS} of each")
+        [size] = driver.execute_query(SIZE, database_=database).records
+        users, follows, posts, authored, stamped, oldest_s = size.values()
+        if [users, follows, authored, stamped] != [USERS, USERS, posts, posts]:
+            raise Failure(f"{database} has lost users, relationships or the writes of its trigger: {size.data()}")
+        if posts == 0 or abs(oldest_s - POST_LIFE_S) > EXPIRY_TOLERANCE_S:
+            raise Failure(f"the oldest of the {posts} posts in {database} has an age of {oldest_s} s, instead of {POST_LIFE_S} s")
 
 
 def run_client(driver: Driver, seed: int, per_second: float, latencies_s: deque[float], stop: threading.Event) -> None:

@@ -11,6 +11,7 @@ mod cell;
 mod changes;
 mod creates;
 mod delay;
+mod expiry;
 mod failover;
 mod goals;
 mod headlines;

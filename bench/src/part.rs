@@ -6,8 +6,8 @@ use clap::ValueEnum;
 use crate::report::Report;
 use crate::settings::Settings;
 use crate::{
-    algorithms, analytics, applications, backups, bulk, changes, creates, failover, idle, neighbours, neo4j, recovery,
-    regions, search, splits, stream, workload, writers,
+    algorithms, analytics, applications, backups, bulk, changes, creates, expiry, failover, idle, neighbours, neo4j,
+    recovery, regions, search, splits, stream, workload, writers,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -62,11 +62,13 @@ pub enum Part {
     Backups,
     /// What the change stream costs, and how closely a follower keeps up
     Stream,
+    /// How fast expiry deletes nodes, and what other clients notice of it
+    Expiry,
 }
 
 impl Part {
     /// These parts are measured by default. The page has its sections in this order.
-    pub const DEFAULT: [Part; 23] = [
+    pub const DEFAULT: [Part; 24] = [
         Part::Workload,
         Part::Analytics,
         Part::Writes,
@@ -90,6 +92,7 @@ impl Part {
         Part::Recovery,
         Part::Backups,
         Part::Stream,
+        Part::Expiry,
     ];
 
     /// The figures of these parts are not committed.
@@ -122,7 +125,8 @@ impl Part {
             | Part::Bulk
             | Part::Neighbours
             | Part::Backups
-            | Part::Stream => None,
+            | Part::Stream
+            | Part::Expiry => None,
         }
     }
 
@@ -139,6 +143,7 @@ impl Part {
             Part::Neighbours => neighbours::measure(settings).await,
             Part::Backups => backups::measure(settings).await,
             Part::Stream => stream::measure(settings).await,
+            Part::Expiry => expiry::measure(settings).await,
             Part::Workload => workload::measure(settings).await,
             Part::Analytics => analytics::measure(settings).await,
             Part::Writes => workload::writes::measure(settings).await,

@@ -9,6 +9,8 @@ use kotoba_conformance::naive::{Graph, INDEXES, random_pair, random_pair_of_cyph
 use kotoba_harness::bolt::{Bolt, map};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::settings::Pace;
+use kotoba_harness::wait::{PATIENCE, becomes, run};
+use kotoba_state::meta::LEVEL_OF_TENANTS;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use tokio::runtime::Runtime;
@@ -31,6 +33,24 @@ fn the_cases_give_the_recorded_answers_of_neo4j() {
 #[test]
 fn the_cases_of_cypher_25_give_the_recorded_answers_of_neo4j_2026() {
     check_on_a_new_cluster(Some(Path::new(CASES_OF_2026)));
+}
+
+#[test]
+fn triggers_and_jobs_on_three_members_give_the_recorded_answers_of_apoc() {
+    run(async {
+        let cluster = Cluster::with(Pace::default(), 3, 2).await;
+        let has_level = |number| cluster.running(number).catalogue.get().level >= LEVEL_OF_TENANTS;
+        assert!(becomes(|| cluster.started().into_iter().all(has_level), PATIENCE).await);
+        let tests = concat!(env!("CARGO_MANIFEST_DIR"), "/tests");
+        let status = Command::new(format!("{tests}/drivers/run.sh"))
+            .args(["script", &format!("{tests}/oracle/background/compare.py"), "check"])
+            .args([1, 2, 3].map(|number| cluster.bolt(number).to_string()))
+            .status();
+        match status.unwrap().code() {
+            Some(SKIPPED) => kotoba_testing::missing("the Python driver could not be installed"),
+            code => assert_eq!(code, Some(0)),
+        }
+    });
 }
 
 #[test]

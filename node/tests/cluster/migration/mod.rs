@@ -16,6 +16,7 @@ use kotoba_harness::cluster::Cluster;
 use kotoba_harness::command::{end_of, ended, kill, kotoba, outcome_of, stderr};
 use kotoba_harness::graph::find_nodes;
 use kotoba_harness::wait::{PATIENCE, becomes, ensure, run, until};
+use kotoba_state::meta::LEVEL_OF_TENANTS;
 use tokio::task::block_in_place;
 
 /// Each line is a statement. Together they make a graph with every type of value and every kind of index.
@@ -93,6 +94,7 @@ async fn moves_every_value_and_finds_later_differences(source: SocketAddr) -> Cl
     let printed = migrate(source, &target, &[]).await.unwrap();
     assert_says(&printed, &["Odd `one:Second", "45 nodes, 46 relationships were moved"]);
     assert!(!printed.contains("by transactions"), "{printed}");
+    assert!(!printed.contains("triggers") && !printed.contains("jobs"), "{printed}");
     assert_same_content(source, target.bolt(1));
     assert_says(
         &migrate(source, &target, &[]).await.unwrap_err(),
@@ -116,6 +118,40 @@ async fn moves_every_value_and_finds_later_differences(source: SocketAddr) -> Cl
         &["are equal"],
     );
     target
+}
+
+async fn cluster_with_triggers_enabled() -> Cluster {
+    let cluster = Cluster::of(1).await;
+    let has_level = || cluster.running(1).catalogue.get().level >= LEVEL_OF_TENANTS;
+    assert!(becomes(has_level, PATIENCE).await);
+    cluster
+}
+
+/// The source must be empty. `prefix` begins each statement that changes its triggers.
+async fn prints_triggers_and_jobs(source: SocketAddr, prefix: &str) {
+    let list = "CALL apoc.trigger.list()";
+    rows(source, "CREATE (:Before)");
+    for call in [
+        r"install('neo4j', 'it\'s', 'UNWIND $createdNodes AS n // \\ ;\nSET n.v = \'a\' + $p', {phase: 'before'},
+            {params: {p: '\u202E', `odd key`: [1, 1.0, 1e30, {a: null}]}})",
+        "install('neo4j', 'paused', 'CREATE (:Never)', {phase: 'afterAsync'})",
+        "stop('neo4j', 'paused')",
+    ] {
+        rows(source, &format!("{prefix}CALL apoc.trigger.{call}"));
+    }
+    rows(source, "CALL apoc.periodic.repeat('totals', 'RETURN 1', 3600)");
+    // Neo4j applies a change of its triggers later.
+    let is_paused = || !rows(source, &format!("{list} YIELD paused WHERE paused RETURN 1")).is_empty();
+    assert!(becomes(is_paused, PATIENCE).await);
+
+    let target = cluster_with_triggers_enabled().await;
+    let printed = migrate(source, &target, &[]).await.unwrap();
+    assert_says(&printed, &["'totals' runs every 3600 s"]);
+    assert!(rows(target.bolt(1), list).is_empty());
+    for statement in printed.lines().filter(|line| line.starts_with("CALL ")) {
+        rows(target.bolt(1), statement);
+    }
+    assert_eq!(rows(target.bolt(1), list), rows(source, list));
 }
 
 /// Starts the command, and returns it when it has printed these words.
@@ -192,6 +228,14 @@ fn every_value_and_index_is_moved_and_later_differences_are_found() {
         let source = Cluster::of(1).await;
         fill(source.bolt(1));
         moves_every_value_and_finds_later_differences(source.bolt(1)).await;
+    });
+}
+
+#[test]
+fn the_printed_statements_install_the_triggers_of_the_source() {
+    run(async {
+        let source = cluster_with_triggers_enabled().await;
+        prints_triggers_and_jobs(source.bolt(1), "").await;
     });
 }
 

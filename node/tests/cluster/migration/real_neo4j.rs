@@ -19,6 +19,18 @@ fn a_graph_moves_from_neo4j_2026_and_back() {
     moves_in_both_directions("2026.08.1");
 }
 
+#[test]
+#[ignore = "starts Neo4j"]
+fn the_printed_statements_install_the_triggers_of_apoc() {
+    let home = tempfile::tempdir().unwrap();
+    let settings = "apoc.trigger.enabled=true\napoc.trigger.refresh=100\n";
+    std::fs::create_dir(home.path().join("conf")).unwrap();
+    std::fs::write(home.path().join("conf/apoc.conf"), settings).unwrap();
+    if let Some(source) = Neo4j::start("5.26.30", home.path()) {
+        run(super::prints_triggers_and_jobs(source.bolt, "USE system "));
+    }
+}
+
 fn moves_in_both_directions(version: &str) {
     let folder = tempfile::tempdir().unwrap();
     let Some(source) = Neo4j::start(version, &folder.path().join("source")) else {

@@ -3,6 +3,7 @@
 //! The graph is first copied into local files, because Neo4j promises no order of rows and a load resumes by their positions.
 //! Nothing is written to the cluster before all of the graph has been read and checked.
 
+mod automation;
 mod copy;
 mod digest;
 mod dump;
@@ -22,6 +23,7 @@ use futures::future::LocalBoxFuture;
 use kotoba_graph::limits::{Subject, check_name};
 use serde_json::json;
 
+use self::automation::Automation;
 use self::copy::Unsupported;
 pub use self::dump::refuse_dump;
 use self::entity::Adaptation;
@@ -120,6 +122,8 @@ async fn run_command(args: MigrateArgs, client: &ClientArgs, output: &mut Output
 async fn migrate(args: MigrateArgs, client: &ClientArgs, output: &mut Output<impl Write>) -> Result<(), CliError> {
     let began = Instant::now();
     let mut migration = Migration::connect(&args, client, output.format).await?;
+    // They are read first, because a finished migration cannot be repeated after an error.
+    let automation = migration.automation().await?;
     let (summary, conclusion) = if args.dry_run {
         (migration.dry_run().await?, "can be moved; nothing was written")
     } else if args.verify_only {
@@ -131,7 +135,9 @@ async fn migrate(args: MigrateArgs, client: &ClientArgs, output: &mut Output<imp
     let mut json = summary.counts_json();
     json["verified"] = json!(!args.dry_run);
     json["seconds"] = json!(began.elapsed().as_secs_f64());
-    let text = format!("{}\n{} {conclusion}\n", summary.table(), summary.totals());
+    json["triggers"] = json!(automation.statements);
+    json["jobs"] = json!(automation.jobs);
+    let text = format!("{}\n{} {conclusion}\n{automation}", summary.table(), summary.totals());
     Ok(output.either(&json, &text)?)
 }
 
@@ -170,6 +176,13 @@ impl Migration {
             },
             format,
         })
+    }
+
+    async fn automation(&mut self) -> Result<Automation, CliError> {
+        let triggers = self.neo4j.listing_of_apoc("triggers", automation::TRIGGERS).await?;
+        let jobs = self.neo4j.listing_of_apoc("jobs", automation::JOBS).await?;
+        let database = self.target.database_name().await?;
+        Ok(Automation::new(&database, triggers, &jobs))
     }
 
     async fn dry_run(&mut self) -> Result<Summary, CliError> {

@@ -15,6 +15,7 @@ use super::schema::Row;
 use crate::scan::Entities;
 use kotoba_terminal::CliError;
 use kotoba_terminal::bolt::{Connection, PULL, RESET, ROUTE, RUN, field, map, strings};
+use kotoba_terminal::output::note;
 
 const DEFAULT_PORT: u16 = 7687;
 const PROGRAM: &str = "kotoba-migrate";
@@ -24,6 +25,8 @@ const LONGEST_SILENCE: Duration = Duration::from_secs(600);
 /// A listing of indexes, users or databases has at most so many rows.
 const MAX_LISTED: usize = 100_000;
 const MAX_NAMED: usize = 20;
+/// Neo4j refuses a listing with one of these texts if it has no APOC, or if its triggers are disabled.
+const NOTHING_TO_LIST: [&str; 2] = ["ProcedureNotFound", "Triggers have not been enabled"];
 
 #[derive(Debug, PartialEq)]
 pub(super) struct Address {
@@ -171,6 +174,19 @@ impl Neo4j {
 
     pub(super) async fn table(&mut self, statement: &str) -> Result<Vec<Row>, CliError> {
         self.table_of(self.database.clone(), statement).await
+    }
+
+    /// Returns the rows of one of APOC's listings, or none if Neo4j refuses it. An unexpected refusal is reported.
+    pub(super) async fn listing_of_apoc(&mut self, what: &str, statement: &str) -> Result<Vec<Row>, CliError> {
+        match self.table(statement).await {
+            Err(CliError::Refused(reason)) => {
+                if !NOTHING_TO_LIST.iter().any(|words| reason.contains(words)) {
+                    note(format!("cannot list the {what} of Neo4j: {reason}"));
+                }
+                Ok(Vec::new())
+            }
+            rows => rows,
+        }
     }
 
     /// Names the users, roles and other databases, as far as the user may list them.

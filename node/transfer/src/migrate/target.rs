@@ -3,8 +3,10 @@
 use std::time::{Duration, Instant};
 
 use kotoba_backup::Progress as _;
+use kotoba_proto::cluster::DatabaseCalls;
 use kotoba_proto::v1::{Consistency, FindNodes};
 use kotoba_proto::{ClusterError, KotobaCluster, Options};
+use kotoba_state::meta::DEFAULT_DATABASE;
 
 use super::entity::Entity;
 use super::schema::{self, Row, Rule};
@@ -41,6 +43,15 @@ impl Target {
             cluster,
             has_restore: status.restore.is_some(),
         })
+    }
+
+    pub(super) async fn database_name(&self) -> Result<String, ClusterError> {
+        match DatabaseCalls(self.cluster.clone()).get().await {
+            Ok(database) => Ok(database.name),
+            // A cluster refuses this call during its first load, which fills the default database.
+            Err(ClusterError::Unsupported { .. } | ClusterError::Refused(_)) => Ok(DEFAULT_DATABASE.to_owned()),
+            Err(error) => Err(error),
+        }
     }
 
     pub(super) async fn check_empty(&self) -> Result<(), CliError> {

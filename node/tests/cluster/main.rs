@@ -9,6 +9,7 @@ mod abandoned;
 mod addresses;
 mod algorithms;
 mod asked_together;
+mod automation;
 mod backup;
 mod bad_input;
 mod bench;

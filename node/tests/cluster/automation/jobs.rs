@@ -1,0 +1,168 @@
+//! How jobs stop, fail and resume, and what they cannot do.
+
+use kotoba_harness::cluster::Cluster;
+use kotoba_harness::simulation::simulate;
+
+use super::{AUDIT, Database, OLD_SESSION, SESSIONS_EXPIRE, installation, job_status, trigger_status};
+
+#[test]
+fn nothing_runs_or_expires_while_jobs_are_off_or_the_database_is_read_only() {
+    simulate(async {
+        let cluster = Cluster::of(1).await;
+        let mut shop = Database::new_shop(&cluster).await;
+        shop.run(SESSIONS_EXPIRE);
+        shop.repeat("tick", "CREATE (:Tick)", 1);
+        shop.assert_refused("ALTER DATABASE shop SET OPTION jobs 'never'", "must be 'on' or 'off'");
+        for (pause, reason, resume) in [
+            ("SET OPTION jobs 'off'", "SET OPTION jobs", "SET OPTION jobs 'on'"),
+            ("SET ACCESS READ ONLY", "read-only", "SET ACCESS READ WRITE"),
+        ] {
+            shop.wait_for_more("Tick").await;
+            // The session expires 1.5 seconds from now.
+            shop.run("CREATE (:Session {seen: timestamp() - 3598500})");
+            shop.administer(&format!("ALTER DATABASE shop {pause}"));
+            let ticks = shop.count("Tick");
+            shop.wait_for_turns().await;
+            assert_eq!([shop.count("Tick"), shop.count("Session")], [ticks, 1], "{pause}");
+            for name in ["tick", "sessions"] {
+                let status = job_status(name, &format!("state, error CONTAINS '{reason}'"));
+                assert_eq!(shop.query(&status), "'paused', true", "{pause}");
+            }
+
+            shop.administer(&format!("ALTER DATABASE shop {resume}"));
+            shop.wait_for_more("Tick").await;
+            shop.wait_for_count("Session", 0).await;
+        }
+    });
+}
+
+#[test]
+fn a_run_that_is_under_way_does_not_commit_after_its_job_is_cancelled_or_switched_off() {
+    simulate(async {
+        const RUNNING: &str = "SHOW TRANSACTIONS YIELD metaData WHERE metaData.job = 'slow' RETURN count(*)";
+        let cluster = Cluster::of(1).await;
+        let mut shop = Database::new_shop(&cluster).await;
+        for stop in [
+            "CALL apoc.periodic.cancel('slow')",
+            "ALTER DATABASE shop SET OPTION jobs 'off'",
+        ] {
+            shop.repeat("slow", "CALL apoc.util.sleep(2000) CREATE (:Late)", 1);
+            shop.wait_for(RUNNING, "1").await;
+            shop.run(stop);
+            shop.wait_for(RUNNING, "0").await;
+            shop.wait_for_turns().await;
+            assert_eq!(shop.count("Late"), 0, "{stop}");
+        }
+        shop.administer("ALTER DATABASE shop REMOVE OPTION jobs");
+        shop.wait_for_more("Late").await;
+    });
+}
+
+#[test]
+fn an_error_ends_a_job_unless_cancel_on_error_is_false() {
+    simulate(async {
+        let cluster = Cluster::of(1).await;
+        let mut shop = Database::new_shop(&cluster).await;
+        let divide = |label: &str| format!("MATCH (d:Divisor) CREATE (:{label} {{quotient: 1 / d.value}})");
+        shop.run("CREATE (:Divisor {value: 0})");
+        shop.repeat("ending", &divide("Ended"), 1);
+        shop.submit("once", &divide("Ended"));
+        let lasting = divide("Lasting");
+        shop.run(&format!(
+            "CALL apoc.periodic.repeat('lasting', {lasting:?}, 1, {{cancelOnError: false}})"
+        ));
+        let failing = job_status("lasting", "state, failures >= 3, error CONTAINS 'zero'");
+        shop.wait_for(&failing, "'active', true, true").await;
+        for name in ["ending", "once"] {
+            let status = job_status(name, "state, failures, error CONTAINS 'zero'");
+            assert_eq!(shop.query(&status), "'failed', 1, true", "{name}");
+        }
+
+        shop.run("MATCH (d:Divisor) SET d.value = 1");
+        shop.wait_for(&job_status("lasting", "failures, error"), "0, null")
+            .await;
+        shop.wait_for_turns().await;
+        assert!(shop.count("Lasting") > 0);
+        assert_eq!(shop.count("Ended"), 0);
+    });
+}
+
+#[test]
+fn jobs_and_triggers_can_only_read_and_write_their_graph() {
+    simulate(async {
+        const ONLY_ITS_GRAPH: &str = "can only read and write the graph of its database";
+        let cluster = Cluster::of(1).await;
+        let mut shop = Database::new_shop(&cluster).await;
+        for statement in [
+            "USE neo4j CREATE (:Escaped)",
+            "CREATE INDEX FOR (n:Escaped) ON (n.k)",
+            "CREATE DATABASE escaped",
+        ] {
+            let submit = format!("CALL apoc.periodic.submit('refused', {statement:?})");
+            shop.assert_refused(&submit, "ProcedureCallFailed");
+            shop.assert_refused(
+                &installation("shop", "refused", "before", statement),
+                "ProcedureCallFailed",
+            );
+        }
+
+        let inner_trigger = installation("neo4j", "inner", "before", AUDIT);
+        for (statement, words) in [
+            (
+                "LOAD CSV FROM 'file:///absent.csv' AS line CREATE (:Escaped)",
+                ONLY_ITS_GRAPH,
+            ),
+            ("CALL apoc.schema.assert({Escaped: ['k']}, {}, false)", ONLY_ITS_GRAPH),
+            (
+                "CALL apoc.periodic.submit('inner', 'CREATE (:Escaped)')",
+                ONLY_ITS_GRAPH,
+            ),
+            ("CALL apoc.periodic.cancel('job')", ONLY_ITS_GRAPH),
+            ("CALL apoc.cypher.doIt('USE neo4j CREATE (:Escaped)', {})", "USE"),
+            (inner_trigger.as_str(), "trigger"),
+        ] {
+            shop.submit("job", statement);
+            let status = job_status("job", &format!("state, error CONTAINS '{words}'"));
+            shop.wait_for(&status, "'failed', true").await;
+            shop.install("trigger", "before", statement);
+            shop.assert_refused("CREATE (:Escaped)", words);
+            shop.run("CALL apoc.trigger.dropAll('shop')");
+        }
+        assert_eq!(shop.query("SHOW JOBS YIELD name"), "'job'");
+        assert_eq!(shop.query("SHOW RANGE INDEXES"), "");
+        assert_eq!(shop.count("Escaped"), 0);
+        let mut other = Database::at(&cluster, 1, "neo4j");
+        assert_eq!(other.count("Escaped"), 0);
+        assert_eq!(other.query("SHOW TRIGGERS"), "");
+    });
+}
+
+#[test]
+fn the_limits_of_a_database_apply_to_its_jobs_and_triggers() {
+    simulate(async {
+        let cluster = Cluster::of(1).await;
+        let mut shop = Database::new_shop(&cluster).await;
+        shop.administer("ALTER DATABASE shop SET OPTION maxEntities 3 SET OPTION transactionTimeoutMs 5000");
+        shop.repeat("tick", "CREATE (:Tick)", 1);
+        let status = job_status("tick", "state, error CONTAINS 'maxEntities'");
+        shop.wait_for(&status, "'failed', true").await;
+        assert_eq!(shop.count("Tick"), 3);
+
+        shop.run("MATCH (t:Tick) WITH t LIMIT 1 DELETE t");
+        shop.install("audit", "before", AUDIT);
+        shop.assert_refused("CREATE (:Item)", "EntityLimitReached");
+        shop.install("audit", "after", AUDIT);
+        shop.run("CREATE (:Item)");
+        let status = trigger_status("audit", "lost, error CONTAINS 'maxEntities'");
+        assert_eq!(shop.query(&status), "1, true");
+        assert_eq!([shop.count("Item"), shop.count("Audit")], [1, 0]);
+
+        shop.administer("ALTER DATABASE shop REMOVE OPTION maxEntities");
+        shop.submit("slow", "CALL apoc.util.sleep(20000) CREATE (:Late)");
+        shop.wait_for(&job_status("slow", "state"), "'failed'").await;
+        shop.install("audit", "before", "CALL apoc.util.sleep(20000)");
+        let outcome = shop.query(OLD_SESSION);
+        assert!(outcome.starts_with("Transaction"), "{outcome}");
+        assert_eq!([shop.count("Late"), shop.count("Session")], [0, 0]);
+    });
+}

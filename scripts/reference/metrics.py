@@ -47,6 +47,9 @@ SUFFIXES = {"counter": "_total", "info": "_info"}
 def render(member: Member, operator_metrics: str) -> str:
     # kotoba_requests_failed_total appears with the first failed request.
     member.accepts("not Cypher")
+    # The metrics of automation appear with a trigger and an index with expiry.
+    member.query("CREATE INDEX FOR (n:Session) ON (n.lastSeen) OPTIONS {expireAfter: 'PT1H'}")
+    member.query("CALL apoc.trigger.install('neo4j', 'example', 'RETURN 1', {})")
     # The metrics of the meta leader are the last to appear.
     member_metrics = member.metrics_with("kotoba_replication_healthy")
     return page("Metrics", [INTRODUCTION, MEMBERS, table_of(member_metrics), OPERATOR, table_of(operator_metrics)])

@@ -189,6 +189,12 @@ fn dashboard_and_alerts_name_only_metrics_that_members_have() {
             .execute_operation(delete_node(1 << 40, false))
             .await;
         assert!(missing.is_err());
+        crate::databases::wait_for_level(&cluster).await;
+        let install = "CALL apoc.trigger.install('neo4j', 't', 'RETURN 1', {}) YIELD installed";
+        assert_eq!(
+            kotoba_harness::bolt::Bolt::connect(cluster.bolt(1)).query(install),
+            "true"
+        );
         let mut known = BTreeSet::new();
         for member in 1..=3 {
             let samples = samples_of(&cluster, member).await.into_keys();

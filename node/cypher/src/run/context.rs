@@ -65,6 +65,8 @@ pub struct Context {
     pub parameters: Vec<Datum>,
     /// In a trigger, these are the records of the entities that its transaction has deleted. They can be read, but not found.
     pub last_records: BTreeMap<EntityId, Bytes>,
+    /// The parameters of a trigger can have entities that another transaction has deleted since.
+    pub is_trigger: bool,
     pub reads: Mutex<Reads>,
     /// This is locked before `changes`.
     pub local: Mutex<Local>,
@@ -188,6 +190,7 @@ impl Context {
             },
             parameters,
             last_records: BTreeMap::new(),
+            is_trigger: false,
             reads: Mutex::new(Reads::new(meter.limit() / CACHE_PART)),
             schema: changes.schema().clone(),
             changes: Mutex::new(changes),
@@ -395,8 +398,8 @@ impl Context {
 
     /// Whether an earlier batch of `IN TRANSACTIONS`, or another client, has deleted an entity since the statement found it.
     pub async fn is_gone(&self, entity: &Entity) -> Result<bool> {
-        let has_batches = lock(&self.batch).has_begun;
-        Ok(has_batches && !self.is_deleted(entity) && self.lean_record(entity).await?.is_none())
+        let spans_snapshots = self.is_trigger || lock(&self.batch).has_begun;
+        Ok(spans_snapshots && !self.is_deleted(entity) && self.lean_record(entity).await?.is_none())
     }
 
     /// See [`Run::reads_input_of_batches`](super::Run::reads_input_of_batches).

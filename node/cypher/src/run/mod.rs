@@ -205,6 +205,7 @@ impl Run {
                 }
             }
             context.last_records = report.deleted_records();
+            context.is_trigger = true;
         }
         context.profile = (plan.mode == Mode::Profile).then(|| Profile::of(&plan));
         let context = Arc::new(context);

@@ -245,11 +245,8 @@ impl Session {
             plan.check(&statement.parameters)?;
             kotoba_cypher::normalize_points(&mut statement.parameters)?;
             let in_force = self.attempt.as_ref().filter(|_| self.is_in_transaction());
-            check_place(
-                &plan,
-                self.is_on_system,
-                in_force.map_or(options, |attempt| attempt.options()),
-            )?;
+            let in_force = in_force.map_or(options, |attempt| attempt.options());
+            check_place(&plan, self.is_on_system, in_force)?;
             if self.is_in_transaction() && plan.needs_implicit_transaction {
                 let message = "a query with CALL { … } IN TRANSACTIONS can only be executed in an implicit transaction, \
                     but tried to execute in an explicit transaction: use session.run";
@@ -299,6 +296,7 @@ impl Session {
                 report: self.duty.as_ref().and_then(Duty::report).cloned(),
                 user: rights.user(),
                 is_admin: rights.is_admin(),
+                is_read_only: in_force.is_read_only || in_force.reading.as_of.is_some(),
                 rights: Some(rights.clone()),
                 fingerprint,
                 _plan_grant: grant,

@@ -71,7 +71,7 @@ pub const ISSUER_OF_OTHERS: Call = quiet("SetIssuerKeys for another issuer", Nee
 
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 90] = [
+pub const GRPC: [Call; 91] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),

@@ -228,6 +228,17 @@ impl ClientEndpoint {
         if running.catalogue.get().level < LEVEL_OF_ACCESS {
             return Err(status(Kind::Refused, NOT_FINISHED));
         }
+        // The meta leader ends the jobs of a dropped user, but a new user with that name may come first.
+        if let Some(gateway) = running.gateway() {
+            let users = &running.catalogue.get().access.users;
+            for name in names_of_set_users(&change)
+                .into_iter()
+                .filter(|name| !users.contains_key(*name))
+            {
+                let ended = gateway.end_jobs_of(name).await;
+                ended.map_err(|failure| status(Kind::Transient, failure.message))?;
+            }
+        }
         // A client that hangs up must not keep its change out of the audit log.
         let detail = detail.to_owned();
         let logged = tokio::spawn(async move {
@@ -239,6 +250,15 @@ impl ClientEndpoint {
             logged
         });
         logged.await.map_err(|panic| Status::internal(panic.to_string()))?
+    }
+}
+
+fn names_of_set_users(change: &AccessChange) -> Vec<&String> {
+    match change {
+        AccessChange::SetUser { name, .. } => vec![name],
+        AccessChange::AddUsers(users) => users.keys().collect(),
+        AccessChange::All(changes) => changes.iter().flat_map(names_of_set_users).collect(),
+        _ => Vec::new(),
     }
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use kotoba_gateway::cypher::{AuditRecord, AuditedAction};
-use kotoba_graph::schema::{DatabaseOptions, Schema};
+use kotoba_graph::schema::Schema;
 use kotoba_graph::short_id::USABLE_SEQUENCES;
 use kotoba_proto::error::status;
 use kotoba_proto::v1::backup_service_server::BackupService;

@@ -243,7 +243,7 @@ impl PeerService for PeerEndpoint {
         let gateway = self.member(request.envelope.as_ref())?.gateway();
         let runs = gateway.map(|gateway| gateway.encoded_last_runs(request.database));
         Ok(Response::new(LastRunsResponse {
-            runs: runs.unwrap_or_default(),
+            runs: runs.unwrap_or_default().into(),
         }))
     }
 

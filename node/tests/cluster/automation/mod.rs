@@ -15,6 +15,7 @@ use kotoba_harness::settings::Pace;
 use kotoba_harness::simulation::simulate;
 use kotoba_harness::wait::{ensure, until};
 
+use crate::cypher::follow_page;
 use crate::databases::{create, query_in, run_in, wait_for_level};
 
 const SESSIONS_EXPIRE: &str =
@@ -210,5 +211,23 @@ fn a_database_in_one_partition_has_jobs_triggers_and_expiry() {
             database.wait_for_count("Audit", 3).await;
             database.wait_for_count("Session", 0).await;
         }
+    });
+}
+
+#[test]
+fn the_examples_of_the_manual_do_what_it_says() {
+    simulate(async {
+        let cluster = Cluster::of(3).await;
+        wait_for_level(&cluster).await;
+        let mut database = Database::at(&cluster, 2, "neo4j");
+        follow_page(&mut database.bolt, include_str!("../../../../docs/automation.md"));
+        database.wait_for("MATCH (s:Session) RETURN s.user", "'ada'").await;
+        database.wait_for("MATCH (s:Shop) RETURN s.orders", "1").await;
+        let minutes_left = "MATCH (t:Token:TTL) RETURN toInteger(ceil((t.ttl - timestamp()) / 60000.0))";
+        assert_eq!(database.query(minutes_left), "15");
+        assert_eq!(
+            database.query("MATCH (c:Customer) RETURN c.since <= datetime()"),
+            "true"
+        );
     });
 }

@@ -4,6 +4,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use futures::StreamExt;
 use futures::channel::mpsc::{UnboundedReceiver, UnboundedSender, unbounded};
+use futures::future::BoxFuture;
 use kotoba_cypher::ChangeReport;
 use kotoba_graph::schema::{Phase, Schema, Trigger};
 use kotoba_graph::value::{Properties, Value};
@@ -77,14 +78,14 @@ impl Queue {
 
 impl Committed {
     /// Queues the triggers of the phase `afterAsync`, and runs those of the phase `after`. Returns the client's bookmark.
-    pub async fn fire(self) -> Timestamp {
+    pub fn fire(self) -> BoxFuture<'static, Timestamp> {
         let queue = &self.gateway.automation.shared.queue;
         if self.triggers_of(Phase::AfterAsync).next().is_some() && !queue.add(&self) {
             for (_, trigger) in self.triggers_of(Phase::AfterAsync) {
                 self.gateway.note_loss(Subject::Trigger(trigger.id));
             }
         }
-        self.run(Phase::After).await
+        Box::pin(async move { self.run(Phase::After).await })
     }
 
     fn triggers_of(&self, phase: Phase) -> impl Iterator<Item = (&String, &Trigger)> {

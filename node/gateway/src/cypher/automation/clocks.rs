@@ -11,6 +11,7 @@ use kotoba_state::kv::Op;
 use kotoba_transaction::{ReadFrom, Writes};
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
+use tokio::time::timeout;
 use tracing::warn;
 
 use crate::Gateway;
@@ -27,6 +28,7 @@ const LEAST_LAG_MS: u64 = 2_000;
 const RENEW_LAG_MS: u64 = 20_000;
 const SHORTEST_MEMORY_MS: u64 = 60_000;
 const LONGEST_MEMORY_MS: u64 = 86_400_000;
+const MAX_LAGS: usize = 16;
 const MAX_STORED_BYTES: usize = 1 << 10;
 
 /// The clocks of the members at one moment, in milliseconds since 1970.
@@ -36,74 +38,99 @@ pub(super) struct Clocks {
     pub earliest_ms: u64,
 }
 
-/// The most by which a member's clock has lately been behind the median. That member has stamped entities with early times.
-///
-/// It is stored, because those entities remain when the clock is corrected, when the member stops, and when the leader changes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Lag {
+/// The time by which a member's clock was behind the median, and the last moment at which that was seen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Lag {
     behind_ms: u64,
     seen_ms: u64,
 }
 
-impl Lag {
-    /// Returns what has to be stored after a look at the clocks.
-    fn after(self, clocks: Clocks) -> Lag {
-        let behind_ms = clocks.median_ms - clocks.earliest_ms;
-        let age_ms = clocks.median_ms.saturating_sub(self.seen_ms);
-        let is_larger = behind_ms > self.behind_ms + LEAST_LAG_MS || age_ms > LONGEST_MEMORY_MS;
-        let lasts = behind_ms + LEAST_LAG_MS >= self.behind_ms && age_ms > RENEW_LAG_MS;
-        if behind_ms < LEAST_LAG_MS || !(is_larger || lasts) {
-            return self;
+/// The lags of the last day, the oldest and largest first. A slow member has stamped entities with early times.
+///
+/// They are stored, because those entities remain when the clock is corrected, when the member stops, and when the leader changes.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Lags(Vec<Lag>);
+
+impl Lags {
+    /// Returns what has to be stored after a look at the clocks, unless that is stored already.
+    fn after(&self, clocks: Clocks) -> Option<Lags> {
+        let (behind_ms, seen_ms) = (clocks.median_ms - clocks.earliest_ms, clocks.median_ms);
+        let covers = |lag: &Lag| lag.behind_ms + LEAST_LAG_MS >= behind_ms && lag.seen_ms + RENEW_LAG_MS >= seen_ms;
+        if behind_ms < LEAST_LAG_MS || self.0.iter().any(covers) {
+            return None;
         }
-        Lag {
-            behind_ms,
-            seen_ms: clocks.median_ms,
+        let still_counts =
+            |lag: &Lag| lag.behind_ms > behind_ms + LEAST_LAG_MS && lag.seen_ms + LONGEST_MEMORY_MS > seen_ms;
+        let mut lags = Vec::from_iter(self.0.iter().copied().filter(still_counts));
+        lags.push(Lag { behind_ms, seen_ms });
+        if lags.len() > MAX_LAGS {
+            lags[1].behind_ms = lags[0].behind_ms;
+            lags.remove(0);
         }
+        Some(Lags(lags))
     }
 
     /// Returns the time that every member's clock has reached, as far as an index with this expiry is concerned.
-    pub fn safe_time_ms(self, clocks: Clocks, after_ms: u64) -> u64 {
+    pub fn safe_time_ms(&self, clocks: Clocks, after_ms: u64) -> u64 {
         let memory_ms = after_ms.clamp(SHORTEST_MEMORY_MS, LONGEST_MEMORY_MS) + RENEW_LAG_MS;
-        let is_recent = clocks.median_ms < self.seen_ms + memory_ms;
-        let behind_ms = if is_recent { self.behind_ms } else { 0 };
+        let recent = self.0.iter().filter(|lag| clocks.median_ms < lag.seen_ms + memory_ms);
+        let behind_ms = recent.map(|lag| lag.behind_ms).max().unwrap_or(0);
         clocks.earliest_ms.min(clocks.median_ms.saturating_sub(behind_ms))
     }
 }
 
 impl Gateway {
-    /// Returns none unless this member has just asked the others as their leader.
+    /// Returns none unless this member has just asked the others as their leader, and a majority has answered.
     pub(super) fn clocks(&self) -> Option<Clocks> {
         let observation = self.observed.as_ref()?.borrow().clone()?;
-        let age = observation.began.elapsed();
+        let catalogue = self.schemas.catalogue();
+        let members = catalogue.current_members();
+        let member_count = members.filter(|member| !catalogue.is_read_replica(*member)).count();
         let times = observation.members.values().map(|answer| answer.now_ms);
-        let earliest_ms = times.filter(|now_ms| *now_ms > 0).min()?;
-        (age < OBSERVATION_GOOD_FOR).then(|| Clocks {
+        let times = Vec::from_iter(times.filter(|now_ms| *now_ms > 0));
+        let is_reliable = observation.began.elapsed() < OBSERVATION_GOOD_FOR && times.len() > member_count / 2;
+        Some(Clocks {
             median_ms: observation.now_ms(),
-            earliest_ms,
+            earliest_ms: times.into_iter().min().filter(|_| is_reliable)?,
         })
     }
 
-    /// Returns the lag that is stored after a look at the clocks. `known` spares a read.
-    pub(super) async fn renew_lag(&self, known: Option<Lag>, clocks: Clocks) -> Result<Lag, Failure> {
-        if let Some(known) = known.filter(|known| known.after(clocks) == *known) {
-            return Ok(known);
+    /// Waits until the members have been asked again. A clock that has just been set back is then among the answers.
+    pub(super) async fn next_clocks(&self) -> Option<Clocks> {
+        let (mut observed, now) = (self.observed.clone()?, std::time::Instant::now());
+        let is_newer = |seen: &Option<Arc<Observation>>| seen.as_ref().is_some_and(|seen| seen.began >= now);
+        timeout(OBSERVATION_GOOD_FOR, observed.wait_for(is_newer))
+            .await
+            .ok()?
+            .ok()?;
+        self.clocks()
+    }
+
+    /// Brings the lags up to date with a look at the clocks, and stores them. Without known lags, it reads the stored ones.
+    pub(super) async fn renew_lags<'a>(
+        &self,
+        known: &'a mut Option<Lags>,
+        clocks: Clocks,
+    ) -> Result<&'a Lags, Failure> {
+        if let Some(lags) = known.take().filter(|lags| lags.after(clocks).is_none()) {
+            return Ok(known.insert(lags));
         }
         let (snapshot, stored) = self.read_key(CLOCK_LAG.to_vec()).await?;
-        let stored = stored.map(|bytes| postcard::from_bytes::<Lag>(&bytes)).transpose();
-        let before = stored
+        let stored = stored.map(|bytes| postcard::from_bytes::<Lags>(&bytes)).transpose();
+        let stored = stored
             .map_err(|error| Failure::new(code::BROKEN, error))?
             .unwrap_or_default();
-        let lag = before.after(clocks);
-        if lag != before {
-            let value = postcard::to_allocvec(&lag).expect("a vector takes every byte");
-            self.write_key(snapshot, CLOCK_LAG.to_vec(), value, None).await?;
-            let behind_s = lag.behind_ms / 1_000;
-            warn!(
-                behind_s,
-                "the clock of a member is behind, so entities expire later by that time"
-            );
-        }
-        Ok(lag)
+        let Some(lags) = stored.after(clocks) else {
+            return Ok(known.insert(stored));
+        };
+        let value = postcard::to_allocvec(&lags).expect("a vector takes every byte");
+        self.write_key(snapshot, CLOCK_LAG.to_vec(), value, None).await?;
+        let behind_s = (clocks.median_ms - clocks.earliest_ms) / 1_000;
+        warn!(
+            behind_s,
+            "the clock of a member is behind, so entities expire later by that time"
+        );
+        Ok(known.insert(lags))
     }
 
     /// Reads a key at a new snapshot.
@@ -152,24 +179,36 @@ mod tests {
 
     #[test]
     fn what_a_slow_clock_has_stamped_lives_its_time_after_the_clock_is_corrected() {
-        let lag = Lag::default().after(clocks(0, 5 * HOUR_MS));
-        let stamp_ms = NOW_MS - 5 * HOUR_MS;
-        let has_expired = |later_ms| {
-            let now = clocks(later_ms, 0);
-            stamp_ms + HOUR_MS <= lag.after(now).safe_time_ms(now, HOUR_MS)
-        };
-        assert!(!has_expired(1) && !has_expired(HOUR_MS - 1));
-        assert!(has_expired(HOUR_MS));
-        assert_eq!(lag.safe_time_ms(clocks(2 * HOUR_MS, 0), HOUR_MS), NOW_MS + 2 * HOUR_MS);
+        let lags = Lags::default().after(clocks(0, 5 * HOUR_MS)).unwrap();
+        let safe_ms = |later_ms| lags.safe_time_ms(clocks(later_ms, 0), HOUR_MS);
+        let due_ms = NOW_MS - 5 * HOUR_MS + HOUR_MS;
+        assert!(safe_ms(1) < due_ms && safe_ms(HOUR_MS - 1) < due_ms);
+        assert_eq!(safe_ms(2 * HOUR_MS), NOW_MS + 2 * HOUR_MS);
     }
 
     #[test]
     fn a_lag_is_stored_when_it_grows_and_now_and_then_while_it_lasts() {
-        assert_eq!(Lag::default().after(clocks(0, 500)), Lag::default());
-        let lag = Lag::default().after(clocks(0, HOUR_MS));
-        assert_eq!(lag.after(clocks(1_000, HOUR_MS + 3)), lag);
-        assert_eq!(lag.after(clocks(30_000, 10_000)), lag);
-        assert_eq!(lag.after(clocks(30_000, HOUR_MS - 3)).seen_ms, NOW_MS + 30_000);
-        assert_eq!(lag.after(clocks(1_000, 2 * HOUR_MS)).behind_ms, 2 * HOUR_MS);
+        assert_eq!(Lags::default().after(clocks(0, 500)), None);
+        let lags = Lags::default().after(clocks(0, HOUR_MS)).unwrap();
+        assert_eq!(lags.after(clocks(1_000, HOUR_MS + 3)), None);
+        assert_eq!(lags.after(clocks(30_000, HOUR_MS - 3)).unwrap().0.len(), 1);
+        assert_eq!(
+            lags.after(clocks(1_000, 2 * HOUR_MS)).unwrap().0[0].behind_ms,
+            2 * HOUR_MS
+        );
+    }
+
+    #[test]
+    fn a_smaller_lag_counts_when_a_larger_one_no_longer_does() {
+        let mut lags = Lags::default().after(clocks(0, 100 * HOUR_MS)).unwrap();
+        for minute in 1..=60 {
+            lags = lags.after(clocks(minute * 60_000, (61 - minute) * HOUR_MS)).unwrap();
+        }
+        assert_eq!(lags.0.len(), MAX_LAGS);
+        assert_eq!(lags.safe_time_ms(clocks(HOUR_MS + 30_000, 0), 0), NOW_MS + 30_000);
+        assert_eq!(
+            lags.safe_time_ms(clocks(HOUR_MS, 0), 2 * HOUR_MS),
+            NOW_MS - 99 * HOUR_MS
+        );
     }
 }

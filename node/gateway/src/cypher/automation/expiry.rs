@@ -15,17 +15,17 @@ use kotoba_graph::value::{Properties, Value};
 use tokio::time::{Instant, sleep};
 use tracing::warn;
 
-use super::clocks::{Clocks, Lag};
+use super::clocks::{Clocks, Lags};
 use super::jobs::is_passing;
 use super::listing::utc_time;
 use super::{Duty, Subject};
 use crate::Gateway;
-use crate::cypher::Failure;
+use crate::cypher::{Failure, code};
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// After a pass without a backlog, the leader rests at least so many times as long as it has worked.
 const REST_FACTOR: u32 = 4;
-const CANDIDATES_OF_A_TURN: usize = 4_000;
+const CANDIDATES_OF_A_TURN: u64 = 20_000;
 const ENTITIES_OF_A_TRANSACTION: usize = 500;
 /// A smaller number is probably in seconds. As milliseconds, this one is in 1973.
 const LEAST_MILLISECONDS: i64 = 100_000_000_000;
@@ -43,10 +43,13 @@ type UndeletableByIndex = BTreeMap<(DatabaseId, u32), Undeletable>;
 struct Turn<'a> {
     gateway: &'a Arc<Gateway>,
     index: &'a Rule,
-    /// The bounds of the values that have expired, as the parameters of the statements.
-    bounds: Properties,
+    after_ms: u64,
+    /// The time that all clocks have reached.
+    safe_ms: u64,
     undeletable: &'a mut Undeletable,
     oldest_ms: Option<i64>,
+    /// The index may have more candidates than this turn has taken.
+    has_more: bool,
     deleted: u64,
 }
 
@@ -84,46 +87,50 @@ impl Gateway {
         }
         let ids = Vec::from_iter(indexes.iter().map(|(gateway, index)| (gateway.database(), index.id)));
         undeletable.retain(|id, _| ids.contains(id));
-        let mut has_backlog = false;
         // Another leader may have stored a lag since the last pass.
-        let mut known_lag = None;
+        let (mut lags, mut has_backlog) = (None, false);
         for ((gateway, index), id) in indexes.iter().zip(ids) {
             let Some(clocks) = self.clocks() else { break };
-            let lag = self.renew_lag(known_lag, clocks).await?;
-            known_lag = Some(lag);
-            let Ok(schema) = gateway.schemas.get().map(|decoded| decoded.newest) else {
+            let after_ms = index.expires_after_ms().unwrap_or(u64::MAX);
+            let safe_ms = self.renew_lags(&mut lags, clocks).await?.safe_time_ms(clocks, after_ms);
+            if !gateway.may_expire(index) {
                 continue;
-            };
-            if schema.is_expiring(index.id) && schema.is_usable(index) && gateway.why_paused(&schema).is_none() {
-                let undeletable = undeletable.entry(id).or_default();
-                has_backlog |= gateway.expire(index, clocks, lag, undeletable).await;
             }
+            let mut turn = Turn {
+                gateway,
+                index,
+                after_ms,
+                safe_ms,
+                undeletable: undeletable.entry(id).or_default(),
+                oldest_ms: None,
+                has_more: false,
+                deleted: 0,
+            };
+            let outcome = self.take_turn(&mut turn, &mut lags).await;
+            turn.report(clocks, outcome.as_ref().err());
+            has_backlog |= outcome.is_ok() && turn.has_more && turn.deleted > 0;
         }
         Ok(has_backlog)
     }
 
-    /// Returns whether more entities of the index have expired.
-    async fn expire(self: &Arc<Self>, index: &Rule, clocks: Clocks, lag: Lag, undeletable: &mut Undeletable) -> bool {
-        let after_ms = index.expires_after_ms().unwrap_or(u64::MAX);
-        let safe_ms = lag.safe_time_ms(clocks, after_ms);
-        let mut turn = Turn {
-            gateway: self,
-            index,
-            bounds: bounds_until(safe_ms.cast_signed().saturating_sub_unsigned(after_ms)),
-            undeletable,
-            oldest_ms: None,
-            deleted: 0,
-        };
-        let outcome = turn.run().await;
-        let due_ms = turn
-            .oldest_ms
-            .map_or(safe_ms, |oldest_ms| after_ms.saturating_add_signed(oldest_ms));
-        let delay = Duration::from_millis(clocks.median_ms.saturating_sub(due_ms));
-        let of_entity = turn.undeletable.values().next().map(|(_, failure)| failure);
-        let subject = Subject::Expiry(index.id);
-        self.note_run(subject, delay, outcome.as_ref().err().or(of_entity));
-        self.update_last_run(subject, |run| run.expired += turn.deleted);
-        outcome == Ok(true) && turn.deleted > 0
+    fn may_expire(&self, index: &Rule) -> bool {
+        let schema = self.schemas.get().map(|decoded| decoded.newest);
+        schema.is_ok_and(|schema| {
+            schema.is_expiring(index.id) && schema.is_usable(index) && self.why_paused(&schema).is_none()
+        })
+    }
+
+    /// A member may have stamped a candidate after its clock was set back, so the clocks are asked again before the deletion.
+    async fn take_turn(&self, turn: &mut Turn<'_>, lags: &mut Option<Lags>) -> Result<(), Failure> {
+        let pages = turn.find_pages().await?;
+        if pages.is_empty() {
+            return Ok(());
+        }
+        let unknown = || Failure::new(code::UNAVAILABLE, "a majority of the members has not told its time");
+        let clocks = self.next_clocks().await.ok_or_else(unknown)?;
+        let safe_ms = self.renew_lags(lags, clocks).await?.safe_time_ms(clocks, turn.after_ms);
+        turn.safe_ms = turn.safe_ms.min(safe_ms);
+        turn.delete_pages(pages).await
     }
 }
 
@@ -155,17 +162,37 @@ fn milliseconds_of(value: &Value) -> Option<i64> {
 }
 
 impl Turn<'_> {
-    /// Returns whether there may be more candidates than this turn has taken.
-    async fn run(&mut self) -> Result<bool, Failure> {
-        let (mut pages, mut has_more) = (Vec::new(), false);
+    fn report(&self, clocks: Clocks, failure: Option<&Failure>) {
+        let due_ms = self
+            .oldest_ms
+            .map(|oldest_ms| self.after_ms.saturating_add_signed(oldest_ms));
+        let delay = Duration::from_millis(clocks.median_ms.saturating_sub(due_ms.unwrap_or(self.safe_ms)));
+        let of_entity = self.undeletable.values().next().map(|(_, failure)| failure);
+        let subject = Subject::Expiry(self.index.id);
+        self.gateway.note_run(subject, delay, failure.or(of_entity));
+        self.gateway.update_last_run(subject, |run| run.expired += self.deleted);
+    }
+
+    /// Returns the element ids for each transaction of this turn.
+    async fn find_pages(&mut self) -> Result<Vec<Vec<String>>, Failure> {
+        let mut pages = Vec::new();
         for condition in conditions(&self.index.definition) {
             let ids = self.candidates(&condition).await?;
-            has_more |= ids.len() == CANDIDATES_OF_A_TURN;
+            self.has_more |= ids.len() == self.max_candidates();
             pages.extend(ids.chunks(ENTITIES_OF_A_TRANSACTION).map(<[String]>::to_vec));
         }
         let undeletable = self.undeletable.iter();
         let to_retry = undeletable.filter(|(_, (tried, _))| tried.elapsed() > RETRY_UNDELETABLE_AFTER);
         pages.extend(to_retry.map(|(id, _)| vec![id.clone()]));
+        Ok(pages)
+    }
+
+    fn max_candidates(&self) -> usize {
+        self.gateway.query_limits.max_rows.min(CANDIDATES_OF_A_TURN) as usize
+    }
+
+    /// A page that fails for a lasting reason is halved, until the entity that causes the failure is found.
+    async fn delete_pages(&mut self, mut pages: Vec<Vec<String>>) -> Result<(), Failure> {
         pages.reverse();
         let mut failures = 0;
         while let Some(mut ids) = pages.pop() {
@@ -190,7 +217,7 @@ impl Turn<'_> {
             let failure = Failure::new(failure.code, message);
             self.undeletable.insert(ids.remove(0), (Instant::now(), failure));
         }
-        Ok(has_more)
+        Ok(())
     }
 
     /// Returns the element ids of the oldest entities that meet a condition.
@@ -203,7 +230,8 @@ impl Turn<'_> {
         };
         let text = format!(
             "MATCH {pattern} WHERE {condition} AND NOT elementId(e) IN $ids \
-             RETURN elementId(e), e.{property} ORDER BY e.{property} LIMIT {CANDIDATES_OF_A_TURN}"
+             RETURN elementId(e), e.{property} ORDER BY e.{property} LIMIT {}",
+            self.max_candidates()
         );
         let skipped = Vec::from_iter(self.undeletable.keys().cloned());
         let (rows, _) = self.perform(text, &skipped).await?;
@@ -238,7 +266,7 @@ impl Turn<'_> {
     }
 
     async fn perform(&self, text: String, ids: &[String]) -> Result<(Vec<Vec<Cell>>, Counters), Failure> {
-        let mut parameters = self.bounds.clone();
+        let mut parameters = bounds_until(self.safe_ms.cast_signed().saturating_sub_unsigned(self.after_ms));
         let ids = ids.iter().map(|id| Value::from(id.as_str()));
         parameters.insert("ids".to_owned(), Value::List(ids.collect()));
         let duty = Duty::Expiry { index: self.index.id };

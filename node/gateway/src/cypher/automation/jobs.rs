@@ -163,17 +163,17 @@ impl Gateway {
         self.why_paused(schema).or_else(|| {
             let owner = job.owner.as_ref()?;
             let may_write = may_write_to(&self.schemas.catalogue().access, owner, &self.name);
-            (!may_write).then(|| format!("its creator {owner} is suspended, or may not write to this database"))
+            (!may_write).then(|| "its creator is suspended, or may not write to this database".to_owned())
         })
     }
 
     /// Ends the jobs of a user in all databases, so that a new user with the same name does not get them.
     pub async fn end_jobs_of(self: &Arc<Self>, user: &str) -> Result<(), Failure> {
-        let catalogue = self.refresh_catalogue().await?;
+        let catalogue = self.schemas.catalogue();
         let others = catalogue.databases.existing();
         let others = others.filter_map(|(number, _)| self.other_database(number).ok());
         for gateway in Vec::from_iter(others.chain([self.clone()])) {
-            let is_owned = |job: &Job| job.owner.as_deref() == Some(user);
+            let is_owned = |job: &Job| job.end.is_none() && job.owner.as_deref() == Some(user);
             let schema = gateway.schemas.get();
             if schema.is_ok_and(|schema| schema.newest.automation.jobs.values().any(is_owned)) {
                 let end = JobEnd::Failed(OWNER_IS_GONE.to_owned());
@@ -265,7 +265,9 @@ impl Candidate {
             Some(failure) => {
                 let (database, error) = (&*gateway.name, shortened_error(&failure));
                 warn!(database, job = self.name, error, "a job has failed");
-                (is_last || self.job.ends_on_error).then_some(JobEnd::Failed(error))
+                // A slow disk or a busy member can be the cause of a timeout.
+                let is_timeout = [code::TIMED_OUT, code::CLIENT_TIMED_OUT].contains(&failure.code);
+                (is_last || (self.job.ends_on_error && !is_timeout)).then_some(JobEnd::Failed(error))
             }
         };
         Ok(())

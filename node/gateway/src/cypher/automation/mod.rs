@@ -33,6 +33,8 @@ use crate::admission::Client;
 /// The connections of duties are numbered from here, apart from those of clients.
 const FIRST_CONNECTION: u64 = 1 << 62;
 
+type Rows = Vec<Vec<Cell>>;
+
 /// What a member keeps for the automation of one database.
 #[derive(Default)]
 pub struct AutomationState {
@@ -85,7 +87,7 @@ impl Gateway {
         duty: Duty,
         text: String,
         parameters: Properties,
-    ) -> BoxFuture<'static, Result<(Vec<Vec<Cell>>, Summary), Failure>> {
+    ) -> BoxFuture<'static, Result<(Rows, Summary), Failure>> {
         let gateway = self.clone();
         Box::pin(async move {
             let keeps_rows = matches!(duty, Duty::Expiry { .. });

@@ -92,7 +92,7 @@ impl Gateway {
         });
     }
 
-    pub(super) fn note_loss(&self, subject: Subject) {
+    pub(in crate::cypher) fn note_loss(&self, subject: Subject) {
         self.update_last_run(subject, |run| run.lost += 1);
     }
 

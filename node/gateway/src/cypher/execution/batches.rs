@@ -93,7 +93,9 @@ impl Attempt {
                 }
                 Ok(BatchOutcome::Again { deleted_node })
             }
-            Err(Lost { failure, .. }) if on_failure.continues && failure.code != code::UNKNOWN_OUTCOME => {
+            Err(Lost { failure, .. })
+                if on_failure.continues && ![code::UNKNOWN_OUTCOME, code::TERMINATED].contains(&failure.code) =>
+            {
                 Ok(BatchOutcome::Failed(failure.message))
             }
             Err(Lost { failure, .. }) => Err(failure),
@@ -101,7 +103,7 @@ impl Attempt {
     }
 
     async fn write_batch(self: Box<Self>) -> Result<Timestamp, Lost> {
-        self.before_commit().await?.write().await
+        Ok(self.before_commit().await?.write().await?.finish().await)
     }
 
     /// Returns how much longer the present batch may wait for other transactions.

@@ -12,6 +12,7 @@ use kotoba_transaction::lock::{LockSet, Locks};
 use kotoba_transaction::{CommitError, Durability, Writes};
 use tokio::time::Instant;
 
+use super::triggers::Written;
 use super::{Attempt, SHORT_BYTES, over_time};
 use crate::admission::{COPIES, on_own_thread};
 use crate::cypher::{Failure, code};
@@ -26,7 +27,7 @@ pub struct Lost {
     /// After a conflict, this has the attempt and the locks that it should queue for.
     pub conflict: Option<(Box<Attempt>, LockSet)>,
     /// A node that no longer exists, although a new relationship starts or ends there.
-    pub(super) deleted_node: Option<EntityId>,
+    pub deleted_node: Option<EntityId>,
 }
 
 impl From<Failure> for Lost {
@@ -41,33 +42,32 @@ impl From<Failure> for Lost {
 
 impl Attempt {
     /// Returns the client's bookmark. It runs to its end even if its caller goes away. [`Self::before_commit`] must come first.
-    pub async fn commit(mut self: Box<Self>) -> Result<Timestamp, Lost> {
+    pub async fn commit(self: Box<Self>) -> Result<Timestamp, Lost> {
         if self.deadline.is_some_and(|deadline| Instant::now() >= deadline) {
             return Err(over_time().into());
         }
         if self.transaction.changes.is_empty() && self.locking.locks.is_none() {
             return Ok(self.bookmark_of_reads());
         }
-        let (admission, client, bytes) = (
-            self.gateway.admission.clone(),
-            self.client,
-            self.transaction.changes.bytes(),
-        );
-        let commit = run_to_completion(async move {
-            if bytes <= SHORT_BYTES {
-                return self.write().await;
-            }
-            self.transaction.changes_grant = None;
-            let _grant = admission
-                .long_queries
-                .take_with_thread(client.without_memory_limit(), bytes * COPIES / 2)
-                .await
-                .map_err(Failure::from)?;
-            on_own_thread(self.write()).await
-        });
+        let commit = run_to_completion(async move { Ok(self.write_within_budget().await?.finish().await) });
         commit
             .await
             .map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))?
+    }
+
+    async fn write_within_budget(mut self: Box<Self>) -> Result<Written, Lost> {
+        let (admission, client) = (self.gateway.admission.clone(), self.client);
+        let bytes = self.transaction.changes.bytes();
+        if bytes <= SHORT_BYTES {
+            return self.write().await;
+        }
+        self.transaction.changes_grant = None;
+        let _grant = admission
+            .long_queries
+            .take_with_thread(client.without_memory_limit(), bytes * COPIES / 2)
+            .await
+            .map_err(Failure::from)?;
+        on_own_thread(self.write()).await
     }
 
     /// A driver replaces its bookmark by this one, so a read of an older snapshot must not take it back.
@@ -78,13 +78,16 @@ impl Attempt {
             .map_or(bookmark, |snapshot| snapshot.at.max(bookmark))
     }
 
-    pub(super) async fn write(mut self: Box<Self>) -> Result<Timestamp, Lost> {
+    pub(super) async fn write(mut self: Box<Self>) -> Result<Written, Lost> {
         if let Some(locks) = self.locking.locks.as_ref().filter(|_| self.locking.is_promised) {
             locks.confirm_explicit().await.map_err(Failure::from)?;
         }
         // Without rules, the transaction has neither changes nor locks.
         let Some(rules) = self.transaction.rules.take() else {
-            return Ok(self.bookmark_of_reads());
+            return match self.transaction.changes.is_empty() {
+                true => Ok(Written::Finished(self.bookmark_of_reads())),
+                false => Err(Failure::new(code::BROKEN, "the commit has not chosen its schema").into()),
+            };
         };
         let schema = rules.schema.clone();
         let progress = match self.activity.duty {
@@ -93,7 +96,7 @@ impl Attempt {
         };
         let (mutation, claims) = self.mutation(&schema).await?;
         self.gateway.check_fits_into_batch(&mutation)?;
-        let pending = self.gateway.admit_entities(&mutation, &schema).await?;
+        let _pending = self.gateway.admit_entities(&mutation, &schema).await?;
         let written = Vec::from_iter(mutation.writes.keys().cloned());
         let (mut writes, conditions, _) = to_write(
             mutation,
@@ -112,8 +115,7 @@ impl Attempt {
         let error = match self.send(writes, &schema).await {
             Ok(bookmark) => {
                 self.locking.release().await;
-                drop(pending);
-                return Ok(self.after_commit(rules, bookmark).await);
+                return Ok(self.written(rules, bookmark));
             }
             Err(error) => error,
         };

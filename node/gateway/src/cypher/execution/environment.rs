@@ -41,7 +41,7 @@ impl Attempt {
             seed: self.running().inputs.seed,
             total_memory_bytes,
             memory_bytes: limits.memory_bytes.min(total_memory_bytes),
-            pool: Some(Arc::downgrade(&self.running().memory) as Weak<dyn MemoryPool>),
+            pool: (!self.batches.is_batch).then(|| Arc::downgrade(&self.running().memory) as Weak<dyn MemoryPool>),
             // Small transactions of one moment go to one partition, and share its log entries.
             home: Slot::new(open_slot(self.began, 0)).unwrap_or(Slot::FIRST),
             neighbourhoods: self.neighbourhoods(),

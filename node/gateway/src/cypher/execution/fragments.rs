@@ -132,6 +132,7 @@ impl Gateway {
             report: None,
             user: None,
             is_admin: false,
+            is_read_only: true,
             rights: None,
             fingerprint: Fingerprint::of(&job.text),
             _plan_grant: None,

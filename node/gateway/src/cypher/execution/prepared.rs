@@ -25,6 +25,8 @@ pub struct Prepared {
     pub report: Option<Arc<ChangeReport>>,
     pub user: Option<User>,
     pub is_admin: bool,
+    /// The client has asked for a transaction that only reads.
+    pub is_read_only: bool,
     /// This is none for a fragment, and for a statement of the member itself.
     pub rights: Option<Arc<dyn Rights>>,
     pub fingerprint: Fingerprint,

@@ -146,6 +146,10 @@ impl Attempt {
         // A rollback does not undo a change, and another run could give other rows.
         self.journal = None;
         let change = describe_change(&request);
+        if change.is_some() && statement.is_read_only {
+            let message = "the statement changes a job or a trigger, but its transaction is read-only";
+            return Err(Failure::new(code::ACCESS_MODE, message));
+        }
         statement.is_unrepeatable.fetch_or(change.is_some(), Ordering::Relaxed);
         let outcome = self
             .gateway
@@ -320,6 +324,7 @@ pub async fn read_alone(
         report: None,
         user: None,
         is_admin: false,
+        is_read_only: true,
         rights: None,
         fingerprint: Fingerprint::of(text).in_database(gateway.database()),
         _plan_grant: planned.grant,

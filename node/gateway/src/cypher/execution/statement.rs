@@ -279,7 +279,7 @@ impl Attempt {
                 Step::Rows(rows) => {
                     self.running().optimism.count(&rows);
                     self.running().fetched = None;
-                    if !self.running().inputs.statement.plan.has_batches {
+                    if !self.running().inputs.statement.plan.has_batches && !self.batches.is_batch {
                         self.running().memory.pause(&mut run)?;
                     }
                     break Some(self.counted(rows)?);
@@ -293,7 +293,8 @@ impl Attempt {
                     self.running().fetched = None;
                     self.running().digest.add_counters(&counters);
                     drop(turn);
-                    if self.is_explicit {
+                    // Constraints are checked only after all triggers.
+                    if self.is_explicit && self.running().inputs.statement.report.is_none() {
                         Box::pin(self.check_unique_values()).await?;
                     }
                     if !self.is_replaying {

@@ -27,13 +27,34 @@ pub(super) struct CommitRules {
     report: Option<Arc<ChangeReport>>,
 }
 
+/// A committed transaction. Its later triggers run when the commit has given back its memory, which they may need.
+pub(super) enum Written {
+    Finished(Timestamp),
+    WithTriggers(Box<Committed>),
+}
+
+impl Written {
+    /// Returns the client's bookmark.
+    pub async fn finish(self) -> Timestamp {
+        match self {
+            Written::Finished(timestamp) => timestamp,
+            Written::WithTriggers(committed) => committed.fire().await,
+        }
+    }
+}
+
 impl Attempt {
     /// Chooses the schema of the commit, and runs its triggers of the phase `before`. A fence stops the commit if it is outdated.
     pub async fn before_commit(mut self: Box<Self>) -> Result<Box<Self>, Failure> {
-        if self.transaction.changes.is_empty() && self.locking.locks.is_none() {
+        let has_nothing = self.transaction.changes.is_empty() && self.locking.locks.is_none();
+        if has_nothing && self.activity.duty.is_none() {
             return Ok(self);
         }
         let schema = self.gateway.schemas.get()?.for_writers;
+        self.activity.duty.iter().try_for_each(|duty| duty.check(&schema))?;
+        if has_nothing {
+            return Ok(self);
+        }
         // The writes of a trigger fire no trigger.
         let is_trigger = matches!(self.activity.duty, Some(Duty::Trigger { .. }));
         if is_trigger || schema.automation.active_triggers().next().is_none() {
@@ -62,7 +83,17 @@ impl Attempt {
                 }
             }
             // As in APOC, the later triggers also learn what the earlier ones have written.
-            let report = self.report_for(&later).await?;
+            let report = match self.report_for(&later).await {
+                Err(failure) if !concerns_transaction(&failure) => {
+                    for (_, trigger) in &later {
+                        let subject = Subject::Trigger(trigger.id);
+                        self.gateway.note_run(subject, Duration::ZERO, Some(&failure));
+                        self.gateway.note_loss(subject);
+                    }
+                    None
+                }
+                report => report?,
+            };
             self.transaction.rules = Some(CommitRules { schema, report });
             Ok(self)
         })
@@ -112,15 +143,17 @@ impl Attempt {
     ) -> Result<Box<Self>, Failure> {
         let text = &trigger.statement.text;
         let planned = self.gateway.plan(self.client, text).await?;
+        let parameters = trigger_parameters(name, trigger, &self.activity.state().metadata, None);
         let statement = Prepared {
             plan: planned.compiled.plan,
             text: None,
             without_literals: planned.compiled.without_literals.clone(),
-            parameters: trigger_parameters(name, trigger, &self.activity.state().metadata, None),
+            parameters,
             bytes: report.bytes().min(SHORT_BYTES + 1),
             report: Some(report),
             user: None,
             is_admin: false,
+            is_read_only: false,
             rights: None,
             fingerprint: Fingerprint::of(text).in_database(self.gateway.database()),
             _plan_grant: planned.grant,
@@ -153,10 +186,9 @@ impl Attempt {
         Ok(self)
     }
 
-    /// Returns the key and the value that record the due time of a job's run. Fails if the transaction is no longer wanted.
+    /// Returns the key and the value that record the due time of a job's run. Fails if another run has recorded it.
     pub(super) async fn progress_of_duty(&mut self, schema: &Schema) -> Result<Option<(Key, Vec<u8>)>, Failure> {
         let activity = self.activity.clone();
-        activity.duty.iter().try_for_each(|duty| duty.check(schema))?;
         let Some(Duty::Job(run)) = &activity.duty else {
             return Ok(None);
         };
@@ -171,10 +203,9 @@ impl Attempt {
         Ok(Some((key, run.value_after(stored.as_deref())?)))
     }
 
-    /// Runs or queues the later triggers of a committed transaction. Returns the client's bookmark.
-    pub(super) async fn after_commit(&self, rules: CommitRules, timestamp: Timestamp) -> Timestamp {
+    pub(super) fn written(&self, rules: CommitRules, timestamp: Timestamp) -> Written {
         let Some(report) = rules.report else {
-            return timestamp;
+            return Written::Finished(timestamp);
         };
         let committed = Committed {
             gateway: self.gateway.clone(),
@@ -185,13 +216,17 @@ impl Attempt {
             time_ms: now().as_millis() as u64,
             at: Instant::now(),
         };
-        Box::pin(committed.fire()).await
+        Written::WithTriggers(Box::new(committed))
     }
 }
 
-/// A transient failure keeps its code, so that the transaction is repeated.
+/// Returns whether a failure is not the fault of a trigger. It keeps its code, so that the transaction is repeated.
+fn concerns_transaction(failure: &Failure) -> bool {
+    failure.code.starts_with("Neo.TransientError.") || failure.code == code::DATABASE_NOT_FOUND
+}
+
 fn of_trigger(name: &str, failure: Failure) -> Failure {
-    if failure.code.starts_with("Neo.TransientError.") || failure.code == code::DATABASE_NOT_FOUND {
+    if concerns_transaction(&failure) {
         return failure;
     }
     let message = format!("the trigger {:?} has failed: {}", shortened(name), failure.message);

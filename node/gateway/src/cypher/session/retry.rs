@@ -55,10 +55,17 @@ impl Session {
         );
         let mut front = None;
         loop {
-            let Err(Lost { failure, conflict, .. }) = at_front(&mut front, pin!(self.finish_and_commit())).await else {
+            let Err(Lost {
+                failure,
+                conflict,
+                deleted_node,
+            }) = at_front(&mut front, pin!(self.finish_and_commit())).await
+            else {
                 return Ok(());
             };
-            let is_unrepeatable = statement.is_unrepeatable.load(Ordering::Relaxed);
+            // Another run of a trigger would get the same deleted node as its parameter.
+            let is_unrepeatable = statement.is_unrepeatable.load(Ordering::Relaxed)
+                || (deleted_node.is_some() && statement.report.is_some());
             let is_isolated = gateway.coordinator.partitions().is_isolated();
             if failure.code != code::OUTDATED || is_unrepeatable || is_isolated || !backoff.wait().await {
                 return Err(failure);

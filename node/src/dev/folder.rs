@@ -70,6 +70,26 @@ impl Folder {
         self.path.join(format!("member-{}", number + 1))
     }
 
+    /// Returns the peer address that the system has chosen for a member at its first start.
+    pub fn kept_peer_address(&self, number: u8) -> Option<String> {
+        let kept = fs::read_to_string(self.peer_address_file(number));
+        kept.ok().filter(|address| !address.is_empty())
+    }
+
+    /// Members find each other only at the addresses that they know, so a kept cluster needs the same ones again.
+    pub fn keep_peer_address(&self, number: u8, address: &str) -> anyhow::Result<()> {
+        let path = self.peer_address_file(number);
+        let written = File::create(&path).and_then(|mut file| {
+            file.write_all(address.as_bytes())?;
+            file.sync_all()
+        });
+        written.with_context(|| format!("cannot write {}", path.display()))
+    }
+
+    fn peer_address_file(&self, number: u8) -> PathBuf {
+        self.of_member(number).with_extension("address")
+    }
+
     /// Fails at once if so many members could not run the cluster that has its data here.
     pub fn check_members(&self, count: u8) -> anyhow::Result<()> {
         let is_in_cluster = |number: &u8| {

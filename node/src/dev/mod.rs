@@ -104,11 +104,19 @@ async fn start(cluster: &DevCluster, folder: &Folder, members: &mut Vec<Member>)
         shared.tls = generate_certificates(&folder.path)?;
     }
     for number in 0..cluster.members {
-        let settings = Settings {
+        let mut settings = Settings {
             data_dir: Some(folder.of_member(number)),
             ..settings_of_member(number, cluster.members, cluster.address, shared.clone())
         };
-        members.push(Member::start(settings.into_config()?).await?);
+        let kept_address = folder.kept_peer_address(number);
+        let chooses_address = kept_address.is_none() && cluster.address.port() == 0 && cluster.members > 1;
+        settings.listen.peer = kept_address.or(settings.listen.peer);
+        let member = Member::start(settings.into_config()?).await?;
+        let address = member.process.config.peer_advertise.clone();
+        members.push(member);
+        if chooses_address {
+            folder.keep_peer_address(number, &address)?;
+        }
     }
     found(members).await?;
     let first = members.first().context("a cluster has members")?;

@@ -55,6 +55,15 @@ let gone: string | undefined;
 /** The drivers that ask the other members for their samples, by address. */
 const otherDrivers = new Map<string, Driver>();
 
+/** The functions that fail the statements under way, each with the driver of its statement. */
+const underWay = new Map<(error: Error) => void, Driver>();
+
+/** Closes the driver in use, and fails its statements. The driver itself may leave them without an answer for ever. */
+function abandonDriver() {
+  for (const [fail, through] of underWay) if (through === driver) fail(new Error("The member does not answer."));
+  driver.close().catch(() => {});
+}
+
 function open(address = addresses[0]): Driver {
   const isSecure = location.protocol === "https:";
   const port = /:\d+$/.test(address) ? "" : isSecure ? ":443" : ":80";
@@ -64,7 +73,7 @@ function open(address = addresses[0]): Driver {
 
 export async function logIn(name: string, password: string) {
   await checking?.catch(() => {});
-  driver.close().catch(() => {});
+  abandonDriver();
   otherDrivers.forEach((other) => other.close().catch(() => {}));
   otherDrivers.clear();
   token = { scheme: "basic", principal: name, credentials: password };
@@ -113,7 +122,7 @@ async function findMember() {
       }
       if (codeOf(error).startsWith("Neo.")) reason = ` One has said: ${messageOf(error)}.`;
       gone ??= address;
-      driver.close().catch(() => {});
+      abandonDriver();
       addresses = [...addresses.slice(1), address];
       link.value = { address: addresses[0], isUp: false };
       driver = open();
@@ -130,10 +139,12 @@ export function run(
   { maxRows = Infinity, timeoutMs, cancel, metadata, inDatabase = database.value, through = driver }: Limits = {},
 ): Promise<Result> {
   const [session, result] = [through.session({ database: inDatabase }), { columns: [], rows: [] } as Result];
-  let onCancel = () => {};
+  let fail: (error: Error) => void;
+  const onCancel = () => fail(cancel?.reason);
   const ran = new Promise<Result>((resolve, reject) => {
     cancel?.throwIfAborted();
-    onCancel = () => reject(cancel?.reason);
+    fail = reject;
+    underWay.set(fail, through);
     cancel?.addEventListener("abort", onCancel);
     session.run(text, parameters, { timeout: timeoutMs, metadata }).subscribe({
       onKeys: (keys) => (result.columns = keys),
@@ -144,6 +155,7 @@ export function run(
     });
   });
   return ran.finally(() => {
+    underWay.delete(fail);
     cancel?.removeEventListener("abort", onCancel);
     session.close().catch(() => {});
   });
@@ -152,6 +164,11 @@ export function run(
 /** Those that a member gave begin with `Neo.`. */
 export function codeOf(error: unknown): string {
   return String((error as { code?: unknown }).code ?? "");
+}
+
+/** Returns whether the user lacks a right. A view does not repeat such a statement, because each refusal is audited. */
+export function isForbidden(error: unknown): boolean {
+  return codeOf(error) === "Neo.ClientError.Security.Forbidden";
 }
 
 /** For the console's own statements: an object for each row. */

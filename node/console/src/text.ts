@@ -31,5 +31,6 @@ export function counted(count: number | bigint, one: string, many = `${one}s`): 
 }
 
 export function messageOf(error: unknown): string {
+  if (error instanceof DOMException && error.name === "TimeoutError") return "The member has not answered in time.";
   return printable(error instanceof Error ? error.message : String(error));
 }

@@ -53,6 +53,24 @@ test("a member that joins appears, and the partition is seen to be split and to 
   await shows(region(page, "Moves"), /No partition is moving/);
 });
 
+test("a statement ends when its member freezes, and the charts keep that member's line", async (t) => {
+  const page = await open(t, `http://${host}:7681/#cluster`);
+  const memory = page.getByRole("figure", { name: "Memory, MiB" });
+  await shows(memory, /m2 \d/);
+  const asking = await open(t, `http://${host}:7681`);
+  await run(asking, "CALL apoc.util.sleep(50000)");
+  await until(async () => assert.match(String(await query("SHOW TRANSACTIONS YIELD currentQuery")), /sleep/));
+  members[1].kill("SIGSTOP");
+  try {
+    await shows(result(asking), /The member has gone away/);
+    await shows(memory, /m2 –/);
+    assert.equal(await memory.locator("path[d^=M]").count(), 4);
+    await picture(page, "frozen");
+  } finally {
+    members[1].kill("SIGCONT");
+  }
+});
+
 test("when its member is killed the page says so, and goes on by another", async (t) => {
   const page = await open(t, `http://${host}:7680/#cluster`);
   await shows(region(page, "Health"), /^Healthy/);

@@ -58,3 +58,21 @@ test("each user has their own history, which keeps no credentials", async (test)
   assert.doesNotMatch(await history.innerText(), /of ada/);
   assert.doesNotMatch(await page.evaluate(() => JSON.stringify(localStorage)), /hidden/);
 });
+
+test("a user without access to the home database begins in another, and sees only that", async (test) => {
+  const admin = await open(test, address);
+  await logIn(admin, "ada", "password of ada");
+  await run(
+    admin,
+    `CREATE DATABASE shop; CREATE ROLE clerk; GRANT ACCESS ON DATABASE shop TO clerk;
+    GRANT MATCH {*} ON GRAPH shop TO clerk; CREATE USER sam SET PASSWORD 'password of sam'; GRANT ROLE clerk TO sam;
+    USE shop CREATE (:Product)`,
+  );
+  await shows(result(admin), /1 node created/);
+  const page = await open(test, address);
+  await logIn(page, "sam", "password of sam");
+  await shows(result(page), /Product/);
+  assert.equal(await page.getByLabel("Database", { exact: true }).inputValue(), "shop");
+  await page.getByRole("link", { name: "Databases" }).click();
+  await shows(page.getByRole("region", { name: "Databases" }), /Remark\s+shop\s+online\s+read-write\s+1\s+0\s*$/);
+});

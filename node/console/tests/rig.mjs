@@ -1,4 +1,5 @@
 // Real members and a real browser. KOTOBA_SCREENSHOTS names a folder for pictures of what the tests see.
+// KOTOBA_CONSOLE_DIST names a build of the console whose scripts and styles replace those in the binary.
 
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
@@ -6,7 +7,7 @@ import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { createInterface } from "node:readline";
 import { after } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
@@ -111,6 +112,11 @@ export async function until(check) {
 /** A tab with storage of its own. Its test fails on an exception in it, a dialog, or a breach of its policy. */
 export async function open(test, address, options = {}) {
   const context = await browser.newContext({ viewport: { width: 1280, height: 760 }, ...options });
+  const dist = process.env.KOTOBA_CONSOLE_DIST;
+  if (dist)
+    await context.route("**/console/*.{js,css}", (route) =>
+      route.fulfill({ path: join(dist, basename(route.request().url())) }),
+    );
   const [page, faults] = [await context.newPage(), []];
   page.setDefaultTimeout(PATIENCE_MS);
   page.on("pageerror", (error) => faults.push(error.stack));

@@ -98,6 +98,19 @@ test("a large picture names its hubs, loops fit, and a hash is no caption", asyn
   );
 });
 
+test("no caption of a wide picture is cut off at the sides", async (t) => {
+  await query(`UNWIND range(1, 8) AS h CREATE (hub:Wide {name: 'hub', position: h})
+    WITH hub UNWIND range(1, 12) AS i CREATE (:Wide {name: 'A rather long caption ' + i})-[:TO]->(hub)`);
+  await query("MATCH (a:Wide), (b:Wide {position: a.position + 1}) CREATE (a)-[:TO]->(b)");
+  const page = await open(t, address);
+  const words = await writtenWords(page, "MATCH (n:Wide) RETURN n", /104 nodes, 103 relationships/);
+  await picture(page, "wide");
+  assert.deepEqual(
+    words.filter(({ isInside }) => !isInside),
+    [],
+  );
+});
+
 test("labels beyond the palette get colours of their own", async (t) => {
   const page = await open(t, `${address}/?database=sales`);
   await run(page, "UNWIND range(1, 12) AS i CREATE (:$('Kind' + i))");
@@ -133,14 +146,16 @@ test("a file of nodes and a file of relationships are loaded, and a node is foun
   await field(page, "Label").fill(MARKUP);
   await page.getByRole("combobox", { name: "Key" }).selectOption("id");
   await page.getByRole("checkbox", { name: "secret" }).uncheck();
-  await query("CREATE CONSTRAINT FOR (n:`<img src=x>``) DETACH DELETE n //`) REQUIRE n.id IS UNIQUE");
+  await button(page, "Create the index").click();
+  await page.getByText(/no index on|is not ready/).waitFor({ state: "hidden" });
+  assert.deepEqual(await query("SHOW RANGE INDEXES YIELD labelsOrTypes, properties"), [[[MARKUP], ["id"]]]);
   await button(page, "Load into neo4j").click();
   await shows(region(page, "Progress"), /Finished\s+Rows 1 to 2,501 are loaded into neo4j. They created 2,501 nodes/);
   await picture(page, "load");
   const stored = "MATCH (n:$($name)) WHERE n[$name] = $note RETURN count(n), max(n.id), max(n.zip), max(n.secret)";
   assert.deepEqual(await query(stored, { name: MARKUP, note }), [[2_500, 2_499, "007", null]]);
 
-  await chooseFile(page, "from,to,weight\n1,2,0.5\n2,9999,1\n");
+  await chooseFile(page, "id,id,weight\n1,2,0.5\n2,9999,1\n");
   await page.getByLabel("Each row is").selectOption("relationships");
   await field(page, "Relationship type").fill(MARKUP);
   for (const end of ["Start", "End"]) {
@@ -150,7 +165,9 @@ test("a file of nodes and a file of relationships are loaded, and a node is foun
   await button(page, "Load into neo4j").click();
   await shows(region(page, "Progress"), /Finished[^]*1 relationship\. 1 row created nothing/);
   await picture(page, "load-relationships");
-  assert.deepEqual(await query("MATCH ({id: 1})-[r]->({id: 2}) RETURN type(r), r.weight"), [[MARKUP, 0.5]]);
+  assert.deepEqual(await query("MATCH ({id: 1})-[r]->({id: 2}) RETURN type(r), properties(r)"), [
+    [MARKUP, { weight: 0.5 }],
+  ]);
   assert.equal(await page.locator("main img:not(.cm-widgetBuffer)").count(), 0);
 
   await page.getByRole("link", { name: "Query" }).click();
@@ -165,15 +182,17 @@ test("a file of nodes and a file of relationships are loaded, and a node is foun
 test("a load that fails says which rows it has committed, and can be resumed", async (t) => {
   const page = await open(t, `${address}/#load`);
   const count = async () => (await query("MATCH (n:Part) RETURN count(n)"))[0][0];
-  await chooseFile(page, `number\n${Array.from({ length: 1_500 }, (_, row) => row).join("\n")}\nmany\n`);
+  const numbers = `number\n${Array.from({ length: 1_500 }, (_, row) => row).join("\n")}`;
+  await chooseFile(page, `${numbers}\nmany\n`);
   await field(page, "Label").fill("Part");
   await button(page, "Load into neo4j").click();
   await shows(region(page, "Progress"), /Failed\s+Rows 1 to 1,000 are loaded[^]*Row 1,501 cannot be read. "many"/);
   assert.equal(await count(), 1_000);
 
   await query("CREATE CONSTRAINT FOR (n:Part) REQUIRE n.number IS UNIQUE");
-  await field(page, "Type of column 1").selectOption("text");
-  await field(page, "First row").fill("1001");
+  // The corrected file keeps the label and the first row. Its examples tell it from the earlier one.
+  await chooseFile(page, `${numbers.replace("0", "-1")}\n1500\n`);
+  await shows(region(page, "File"), /-1 · 1 · 2[^]*The load skips 1,000 rows/);
   await button(page, "Load into neo4j").click();
   await shows(region(page, "Progress"), /Finished\s+Rows 1,001 to 1,501 are loaded/);
   await button(page, "Load into neo4j").click();
@@ -181,7 +200,7 @@ test("a load that fails says which rows it has committed, and can be resumed", a
   assert.equal(await count(), 1_501);
 
   for (const [content, reason] of [
-    ['a,b\n1,"2\n', /not closed/],
+    ['a,b\n1,"2\n', /not closed properly. Reading has stopped at row 1/],
     [[97, 10, 233, 10], /UTF-8/],
     ["", /needs a header/],
   ]) {

@@ -7,7 +7,9 @@ import { categoryColour } from "../graph/style";
 import { printable } from "../text";
 import type { Status } from "./status";
 
-const HOUR_MS = 3_600_000;
+const MINUTE_MS = 60_000;
+/** A chart spans the least of these that holds all samples, so that the first minutes of a cluster can be read. */
+const SPANS_IN_MINUTES = [4, 10, 30, 60];
 const MIB = 2 ** 20;
 /** The size of a chart's coordinate system, which is stretched to the space that it gets. */
 const SIZE = 100;
@@ -26,6 +28,8 @@ interface Series {
   name: string;
   colour: string;
   samples: Sample[];
+  /** Whether the member has answered the last request for its samples. */
+  isCurrent: boolean;
 }
 
 /** Computes a value from a sample and the one before it. It is not finite if there is no value. */
@@ -53,11 +57,16 @@ function roundUp(value: number): number {
 
 function Chart({ title, measure, series }: { title: string; measure: Measure; series: Series[] }) {
   const endMs = Math.max(...series.map(({ samples }) => samples.at(-1)?.timeMs ?? 0));
+  const startMs = Math.min(...series.map(({ samples }) => samples[0].timeMs));
+  const minutes = SPANS_IN_MINUTES.find((span) => endMs - startMs <= span * MINUTE_MS) ?? SPANS_IN_MINUTES.at(-1)!;
+  const spanMs = minutes * MINUTE_MS;
   const lines = series.map(({ samples }) =>
-    samples.map((sample, position) => ({
-      timeMs: sample.timeMs,
-      value: measure(sample, samples[position - 1] ?? sample),
-    })),
+    samples
+      .map((sample, position) => ({
+        timeMs: sample.timeMs,
+        value: measure(sample, samples[position - 1] ?? sample),
+      }))
+      .filter(({ timeMs }) => endMs - timeMs <= spanMs),
   );
   const top = roundUp(
     Math.max(
@@ -71,7 +80,7 @@ function Chart({ title, measure, series }: { title: string; measure: Measure; se
     points
       .map(({ timeMs, value }, position) => {
         if (!Number.isFinite(value)) return "";
-        const point = `${SIZE * (1 - (endMs - timeMs) / HOUR_MS)} ${SIZE * (1 - value / top)}`;
+        const point = `${SIZE * (1 - (endMs - timeMs) / spanMs)} ${SIZE * (1 - value / top)}`;
         return Number.isFinite(points[position - 1]?.value) ? `L${point}` : `M${point}h0`;
       })
       .join("");
@@ -87,14 +96,15 @@ function Chart({ title, measure, series }: { title: string; measure: Measure; se
         ))}
       </svg>
       <div class="axis">
-        <small>1 hour ago</small>
-        <small>30 minutes</small>
+        <small>{minutes} minutes ago</small>
+        <small>{minutes / 2}</small>
         <small>now</small>
       </div>
       <figcaption class="key">
-        {series.map(({ name, colour }, position) => (
+        {series.map(({ name, colour, isCurrent }, position) => (
           <span>
-            <i class="dot" style={{ color: colour }} /> {name} <b>{format(lines[position].at(-1)?.value)}</b>
+            <i class="dot" style={{ color: colour }} /> {name}{" "}
+            <b>{format(isCurrent ? lines[position].at(-1)?.value : NaN)}</b>
           </span>
         ))}
       </figcaption>
@@ -103,19 +113,24 @@ function Chart({ title, measure, series }: { title: string; measure: Measure; se
 }
 
 export function Charts({ now }: { now: Status }) {
-  const byMember = useSignal<Map<bigint, Sample[]> | undefined>(undefined);
+  // The samples of a member that stops are kept, because they show what happened before.
+  const byMember = useSignal(new Map<bigint, Sample[]>());
+  const answered = useSignal<bigint[] | undefined>(undefined);
   const refresh = async () => {
     const answers = await recordsOfMembers<{ memberId: bigint; samples: (bigint | null)[][] | null }>(SAMPLES);
-    byMember.value = new Map(answers.map(({ memberId, samples }) => [memberId, (samples ?? []).map(sampleOf)]));
+    const fresh = answers.map(({ memberId, samples }) => [memberId, (samples ?? []).map(sampleOf)] as const);
+    byMember.value = new Map([...byMember.value, ...fresh]);
+    answered.value = answers.map(({ memberId }) => memberId);
   };
   useEffect(() => poll(refresh, 5_000), []);
   const all = now.members.map(({ id, name }, position) => ({
     name: printable(name || `member ${id}`),
     colour: categoryColour(position),
-    samples: byMember.value?.get(id) ?? [],
+    samples: byMember.value.get(id) ?? [],
+    isCurrent: answered.value?.includes(id) ?? false,
   }));
   const series = all.filter(({ samples }) => samples.length > 0);
-  const missing = all.filter(({ samples }) => samples.length === 0).map(({ name }) => name);
+  const missing = all.filter(({ samples, isCurrent }) => samples.length === 0 || !isCurrent).map(({ name }) => name);
   return (
     <section aria-label="The last hour">
       <h2>The last hour</h2>
@@ -124,7 +139,7 @@ export function Charts({ now }: { now: Status }) {
           <Chart title={title} measure={measure} series={series} />
         ))}
       </div>
-      {byMember.value && missing.length > 0 && (
+      {answered.value && missing.length > 0 && (
         <p class="quiet">
           This page gets no samples from {missing.join(", ")}. A member that has just joined appears after a reload.
         </p>

@@ -131,7 +131,7 @@ export function Moves({ now }: { now: Status }) {
   const remaining = ({ partition, toId }: Status["moves"][number]) => {
     const replicas = now.partitions.find(({ id }) => id === partition)?.replicas;
     const lag = replicas?.find(({ memberId }) => memberId === toId)?.lagEntries;
-    return lag ? `, ${counted(lag, "log entry", "log entries")} to get` : "";
+    return lag ? `, ${counted(lag, "log entry", "log entries")} behind` : "";
   };
   return (
     <section aria-label="Moves">

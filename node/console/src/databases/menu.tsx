@@ -14,8 +14,18 @@ function openDatabase(name: string) {
   runFrame(addFrame(OVERVIEW));
 }
 
+/** Keeps the list fresh. A user who may not access the home database begins in the first database of the list. */
+function watchDatabases() {
+  let isFirst = true;
+  return poll(async () => {
+    await readDatabases();
+    if (isFirst && currentName.value === "" && databases.value.length > 0) openDatabase(databases.value[0].name);
+    isFirst = false;
+  }, 5_000);
+}
+
 export function DatabaseMenu() {
-  useEffect(() => poll(readDatabases, 5_000), []);
+  useEffect(watchDatabases, []);
   const names = new Set([...databases.value.map(({ name }) => name), currentName.value]);
   return (
     <select

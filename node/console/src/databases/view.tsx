@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { status } from "../cluster/status";
 import { Moves } from "../cluster/view";
-import { poll, records } from "../database";
+import { isForbidden, poll, records } from "../database";
 import { type Rule, State } from "../schema/view";
 import { Table } from "../table";
 import { grouped, messageOf, printable } from "../text";
@@ -19,6 +19,7 @@ interface Contents {
   relationships?: bigint;
   builds: Rule[];
   error?: string;
+  isForbidden?: boolean;
 }
 
 async function readContents({ name, status }: Database): Promise<Contents> {
@@ -33,6 +34,7 @@ async function readContents({ name, status }: Database): Promise<Contents> {
     contents.relationships = await count("()-[]->()");
   } catch (cause) {
     contents.error = messageOf(cause);
+    contents.isForbidden = isForbidden(cause);
   }
   return contents;
 }
@@ -62,6 +64,7 @@ export function DatabasesView() {
   const refresh = async () => {
     await readDatabases();
     for (const one of matching().slice(0, SHOWN_DATABASES)) {
+      if (contents.value.get(one.name)?.isForbidden) continue;
       const read = await readContents(one);
       contents.value = new Map(contents.value).set(one.name, read);
     }

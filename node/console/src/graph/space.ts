@@ -12,7 +12,7 @@ export interface Box {
 }
 
 /** What it costs to write over a cell. Nothing is written over one that is `taken`. */
-export const COST = { line: 1, wanted: 3, arrowhead: 12, offCanvas: 20, taken: 255 };
+export const COST = { line: 1, wanted: 3, arrowhead: 12, taken: 255 };
 
 export class Space {
   private readonly columns: number;
@@ -34,11 +34,11 @@ export class Space {
     });
   }
 
-  /** Gives infinity where a part of the box is taken. */
+  /** Gives infinity where a part of the box is taken or lies off the canvas. */
   costOf(box: Box): number {
     let sum = 0;
     const isFree = this.visit(box, (cell) => {
-      const cost = cell < 0 ? COST.offCanvas : this.cells[cell];
+      const cost = cell < 0 ? COST.taken : this.cells[cell];
       sum += cost;
       return cost !== COST.taken;
     });
@@ -55,7 +55,8 @@ export class Space {
         const across = ((lane + 0.5) / lanes - 0.5) * height;
         const column = Math.floor((x - this.shift[0] + along * cos - across * sin) / CELL);
         const row = Math.floor((y - this.shift[1] + along * sin + across * cos) / CELL);
-        const isOnCanvas = column >= 0 && column < this.columns && row >= 0 && row < this.rows;
+        // The raster is shifted and rounded up, so its outermost cells may lie beyond the canvas.
+        const isOnCanvas = column >= 1 && column < this.columns - 2 && row >= 1 && row < this.rows - 2;
         if (!each(isOnCanvas ? row * this.columns + column : -1)) return false;
       }
     }

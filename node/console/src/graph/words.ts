@@ -1,5 +1,5 @@
 // Finds places for the captions of nodes and the types of edges. Each tries several places and then shorter forms,
-// and is left out only where all of them would cover a node or other words.
+// and is left out only where all of them would cover a node or other words, or reach beyond the canvas.
 
 import { shortened } from "../text";
 import { type Box, COST, type Space } from "./space";

@@ -30,7 +30,12 @@ export async function* recordsOf(file: File, dialect: Dialect): AsyncGenerator<C
   for (let start = 0; start < file.size; start += PIECE_BYTES) {
     const bytesRead = Math.min(start + PIECE_BYTES, file.size);
     const hasMore = bytesRead < file.size;
-    const bytes = await file.slice(start, bytesRead).arrayBuffer();
+    const bytes = await file
+      .slice(start, bytesRead)
+      .arrayBuffer()
+      .catch(() => {
+        throw new Error("The file was changed or removed after it was chosen. Choose it again.");
+      });
     try {
       pending += decoder.decode(bytes, { stream: hasMore });
     } catch {

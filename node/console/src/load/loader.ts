@@ -100,10 +100,10 @@ async function send(statement: string, rows: object[], inDatabase: string) {
   const lastRow = before.lastRow + rows.length;
   await connect();
   const result = await run(statement, { rows }, { inDatabase }).catch((cause) => {
-    const outcome = codeOf(cause).startsWith("Neo.ClientError.")
-      ? "were refused"
-      : "may or may not have been committed";
-    throw new Error(`Rows ${grouped(before.lastRow + 1)} to ${grouped(lastRow)} ${outcome}: ${messageOf(cause)}`);
+    const batch = `Rows ${grouped(before.lastRow + 1)} to ${grouped(lastRow)}`;
+    if (codeOf(cause).startsWith("Neo.ClientError.")) throw new Error(`${batch} were refused: ${messageOf(cause)}`);
+    const reason = codeOf(cause).startsWith("Neo.") ? messageOf(cause) : "the connection to the member was lost.";
+    throw new Error(`${batch} may or may not have been committed, so look for them before you resume: ${reason}`);
   });
   const counters = result.summary!.counters.updates();
   update({

@@ -41,16 +41,27 @@ export interface Mapping {
 /** A number with a leading zero or with very many digits is a code, which a conversion would change. */
 export function guessType(fields: string[]): TypeName {
   const present = fields.filter((field) => field !== "");
-  if (present.length === 0 || present.some((field) => /^(\+|0\d)/.test(field))) return "text";
+  if (present.length === 0 || present.some((field) => /^(\+|-?0\d)/.test(field))) return "text";
   const fits = (type: TypeName) => present.every((field) => TYPES[type](field) !== undefined);
   if (fits("integer")) return "integer";
   if (fits("float") && !present.some((field) => /^-?\d{16,}$/.test(field))) return "float";
   return fits("boolean") ? "boolean" : "text";
 }
 
+/** Returns whether a column identifies an end of the relationships. Such a column is not stored as a property. */
+export function isEnd({ kind, from, to }: Mapping, position: number): boolean {
+  return kind === "relationships" && (position === from.column || position === to.column);
+}
+
+/** Returns whether a column becomes a property. */
+export function isStored(mapping: Mapping, position: number): boolean {
+  return mapping.columns[position].isLoaded && !isEnd(mapping, position);
+}
+
 /** Returns why a mapping cannot be loaded, if it cannot. */
-export function problemOf({ kind, name, columns, key, from, to }: Mapping): string | undefined {
-  const properties = columns.filter(({ isLoaded }) => isLoaded).map(({ property }) => property);
+export function problemOf(mapping: Mapping): string | undefined {
+  const { kind, name, columns, key, from, to } = mapping;
+  const properties = columns.filter((_, position) => isStored(mapping, position)).map(({ property }) => property);
   if (name === "") return kind === "nodes" ? "The nodes need a label." : "The relationships need a type.";
   if (properties.includes("")) return "Each chosen column needs the name of a property.";
   if (new Set(properties).size < properties.length) return "Two columns have the same property.";
@@ -74,7 +85,8 @@ export function statementOf({ kind, name, columns, key, from, to }: Mapping): st
 }
 
 /** Converts a record into an element of `$rows`. An empty field sets no property. */
-export function rowOf({ kind, columns, key, from, to }: Mapping, fields: string[], number: number): object {
+export function rowOf(mapping: Mapping, fields: string[], number: number): object {
+  const { kind, columns, key, from, to } = mapping;
   if (fields.length !== columns.length)
     throw new Error(`Expected ${columns.length} fields, but found ${fields.length}.`);
   const valueOf = (position: number) => {
@@ -85,8 +97,8 @@ export function rowOf({ kind, columns, key, from, to }: Mapping, fields: string[
       throw new Error(`"${shortened(fields[position], 60)}" in the column "${header}" is not of the type ${type}.`);
     return value;
   };
-  const entries = columns.flatMap(({ isLoaded, property }, position) =>
-    isLoaded && fields[position] !== "" ? [[property, valueOf(position)]] : [],
+  const entries = columns.flatMap(({ property }, position) =>
+    isStored(mapping, position) && fields[position] !== "" ? [[property, valueOf(position)]] : [],
   );
   const row = { number, properties: Object.fromEntries(entries) };
   if (kind === "relationships") return { ...row, source: valueOf(from.column), target: valueOf(to.column) };

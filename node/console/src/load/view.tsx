@@ -2,10 +2,11 @@
 
 import { signal } from "@preact/signals";
 import { currentName } from "../databases/list";
-import { messageOf, printable, shortened } from "../text";
+import { counted, grouped, messageOf, printable, shortened } from "../text";
 import { type Dialect, guessDialect, recordsOf } from "./csv";
+import { MissingIndexes } from "./indexes";
 import { describe, isLoading, load, progress, stopLoad } from "./loader";
-import { type Column, guessType, type Mapping, problemOf, type TypeName, TYPES } from "./mapping";
+import { type Column, guessType, isEnd, isStored, type Mapping, problemOf, type TypeName, TYPES } from "./mapping";
 
 /** The number of rows from which the types are guessed. */
 const SAMPLED_ROWS = 1_000;
@@ -22,43 +23,69 @@ interface Draft extends Mapping {
 }
 
 const draft = signal<Draft | undefined>(undefined);
-const refusal = signal("");
+const refusal = signal<{ file: File; reason: string } | undefined>(undefined);
 
 function change(part: Partial<Draft>) {
   draft.value = { ...draft.value!, ...part };
 }
 
-async function preview(file: File, delimiter?: string) {
-  draft.value = progress.value = undefined;
-  refusal.value = "";
+/** Reads the header and the first rows, and guesses a mapping from them. */
+async function draftOf(file: File, delimiter?: string): Promise<Draft> {
+  const dialect = await guessDialect(file);
+  dialect.delimiter = delimiter ?? dialect.delimiter;
   const records: string[][] = [];
   try {
-    const dialect = await guessDialect(file);
-    dialect.delimiter = delimiter ?? dialect.delimiter;
     for await (const { fields } of recordsOf(file, dialect)) if (records.push(fields) > SAMPLED_ROWS) break;
-    const [headers, ...rows] = records;
-    if (rows.length === 0) throw new Error("The file needs a header and at least one row.");
-    if (headers.length > MAX_COLUMNS) throw new Error(`The file has more than ${MAX_COLUMNS} columns.`);
-    const columns = headers.map((header, position) => ({
-      header,
-      property: header,
-      type: guessType(rows.map((row) => row[position] ?? "")),
-      isLoaded: true,
-    }));
-    draft.value = {
-      file,
-      dialect,
-      examples: rows.slice(0, SHOWN_ROWS),
-      firstRow: 1,
-      kind: "nodes",
-      name: "",
-      columns,
-      key: -1,
-      from: { column: 0, label: "", property: "" },
-      to: { column: Math.min(1, columns.length - 1), label: "", property: "" },
-    };
   } catch (cause) {
-    refusal.value = `${printable(file.name)} cannot be read. ${messageOf(cause)}`;
+    if (records.length === 0) throw cause;
+    throw new Error(`${messageOf(cause)} Reading has stopped at row ${grouped(records.length)}.`);
+  }
+  const [headers, ...rows] = records;
+  if (rows.length === 0) throw new Error("The file needs a header and at least one row.");
+  if (headers.length > MAX_COLUMNS) throw new Error(`The file has more than ${grouped(MAX_COLUMNS)} columns.`);
+  const columns = headers.map((header, position) => ({
+    header,
+    property: header,
+    type: guessType(rows.map((row) => row[position] ?? "")),
+    isLoaded: true,
+  }));
+  return {
+    file,
+    dialect,
+    examples: rows.slice(0, SHOWN_ROWS),
+    firstRow: 1,
+    kind: "nodes",
+    name: "",
+    columns,
+    key: -1,
+    from: { column: 0, label: "", property: "" },
+    to: { column: Math.min(1, columns.length - 1), label: "", property: "" },
+  };
+}
+
+/** Returns whether a draft is of the file whose load has ended early. The user may have corrected that file. */
+function resumes({ file, columns }: Draft): boolean {
+  const headersOf = (columns: Column[]) => JSON.stringify(columns.map(({ header }) => header));
+  return (
+    (progress.value?.state === "failed" || progress.value?.state === "stopped") &&
+    draft.value?.file.name === file.name &&
+    headersOf(draft.value.columns) === headersOf(columns)
+  );
+}
+
+/** Shows the form for a file. If the file cannot be read, the earlier choices are kept for the next attempt. */
+async function preview(file: File, delimiter?: string) {
+  try {
+    const guessed = await draftOf(file, delimiter);
+    if (resumes(guessed)) {
+      change({ file, dialect: guessed.dialect, examples: guessed.examples });
+    } else {
+      draft.value = guessed;
+      progress.value = undefined;
+    }
+    refusal.value = undefined;
+  } catch (cause) {
+    refusal.value = { file, reason: messageOf(cause) };
   }
 }
 
@@ -113,7 +140,8 @@ function EndFields({ title, side }: { title: string; side: "from" | "to" }) {
   );
 }
 
-function Columns({ columns, examples }: Draft) {
+function Columns({ now }: { now: Draft }) {
+  const { columns, examples } = now;
   const edit = (position: number, part: Partial<Column>) =>
     change({ columns: columns.with(position, { ...columns[position], ...part }) });
   return (
@@ -127,15 +155,21 @@ function Columns({ columns, examples }: Draft) {
         <tr>
           <td>
             <label>
-              <input type="checkbox" checked={isLoaded} onChange={() => edit(position, { isLoaded: !isLoaded })} />{" "}
+              <input
+                type="checkbox"
+                checked={isStored(now, position)}
+                disabled={isEnd(now, position)}
+                onChange={() => edit(position, { isLoaded: !isLoaded })}
+              />{" "}
               {shortened(header, 40)}
             </label>
           </td>
           <td>
             <input
               aria-label={`Property of column ${position + 1}`}
-              value={property}
-              disabled={!isLoaded}
+              value={isEnd(now, position) ? "" : property}
+              placeholder={isEnd(now, position) ? "identifies a node" : undefined}
+              disabled={!isStored(now, position)}
               onInput={(event) => edit(position, { property: event.currentTarget.value })}
             />
           </td>
@@ -159,9 +193,13 @@ function Columns({ columns, examples }: Draft) {
 
 function MappingForm({ now }: { now: Draft }) {
   const problem = problemOf(now);
-  const start = (event: Event) => {
+  const skipped = now.firstRow > 1 && `The load skips ${counted(now.firstRow - 1, "row")}.`;
+  const start = async (event: Event) => {
     event.preventDefault();
-    load(now.file, now.dialect, now, now.firstRow);
+    refusal.value = undefined;
+    await load(now.file, now.dialect, now, now.firstRow);
+    // Another click then resumes the load, and does not repeat its committed rows.
+    if (progress.value!.state !== "finished") change({ firstRow: progress.value!.lastRow + 1 });
   };
   return (
     <form onSubmit={start}>
@@ -201,7 +239,8 @@ function MappingForm({ now }: { now: Draft }) {
             <EndFields title="End" side="to" />
           </>
         )}
-        <Columns {...now} />
+        <Columns now={now} />
+        <MissingIndexes mapping={now} />
         <div class="bar">
           <label>
             First row{" "}
@@ -216,7 +255,7 @@ function MappingForm({ now }: { now: Draft }) {
           <button class="primary" disabled={problem !== undefined}>
             Load into {printable(currentName.value)}
           </button>
-          <span class="quiet">{problem}</span>
+          <span class="quiet">{problem ?? skipped}</span>
         </div>
       </fieldset>
     </form>
@@ -225,6 +264,7 @@ function MappingForm({ now }: { now: Draft }) {
 
 export function LoadView() {
   const now = progress.value;
+  const isOtherFileRefused = refusal.value && refusal.value.file !== draft.value?.file;
   const choose = (input: HTMLInputElement) => {
     if (input.files?.[0]) preview(input.files[0]);
     // The same file can then be chosen again after it was corrected.
@@ -251,8 +291,7 @@ export function LoadView() {
       <section aria-label="File">
         <h2>Load a CSV file</h2>
         <p class="quiet">
-          The first line must name the columns. Create an index on each property that identifies nodes before you load a
-          large file.
+          The first line must name the columns. Load the nodes first, and then the relationships between them.
         </p>
         <input
           type="file"
@@ -262,10 +301,10 @@ export function LoadView() {
         />
         {refusal.value && (
           <p class="error" role="alert">
-            {refusal.value}
+            {printable(refusal.value.file.name)} cannot be read. {refusal.value.reason}
           </p>
         )}
-        {draft.value && <MappingForm now={draft.value} />}
+        {draft.value && !isOtherFileRefused && <MappingForm now={draft.value} />}
       </section>
     </main>
   );

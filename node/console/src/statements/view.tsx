@@ -2,15 +2,17 @@
 
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
-import { OWN_PREFIX, poll, records } from "../database";
+import { isForbidden, OWN_PREFIX, poll, records } from "../database";
 import { type Column, Table } from "../table";
 import { messageOf, printable } from "../text";
 
 const SHOWN = 50;
 /** The number of rows that are read for sorting and filtering. */
 const MAX_ROWS = 1_000;
+/** A statement of the console is listed after this time, so that a slow one can be seen and terminated. */
+const OWN_LISTED_AFTER_MS = 5_000;
 const RUNNING = `SHOW TRANSACTIONS YIELD database, transactionId, username, status, currentQuery, currentQueryElapsedTime
-  WHERE NOT currentQuery STARTS WITH $own
+  WHERE NOT currentQuery STARTS WITH $own OR currentQueryElapsedTime.milliseconds >= ${OWN_LISTED_AFTER_MS}
   RETURN database, transactionId, username, status, currentQuery, currentQueryElapsedTime.milliseconds AS elapsedMs
   ORDER BY elapsedMs DESC LIMIT ${MAX_ROWS}`;
 const TOTALS = `CALL kotoba.statementStatistics()
@@ -113,15 +115,18 @@ export function StatementsView() {
   const running = useSignal<Transaction[]>([]);
   const totals = useSignal<Totals[]>([]);
   const error = useSignal("");
+  const maySeeTotals = useSignal(true);
   const filter = useSignal("");
   const refresh = async () => {
     const parameters = { own: OWN_PREFIX };
     try {
       running.value = await records<Transaction>(RUNNING, parameters, { inDatabase: "system" });
+      if (!maySeeTotals.value) return;
       totals.value = await records<Totals>(TOTALS, parameters, { inDatabase: "system" });
       error.value = "";
     } catch (cause) {
       error.value = messageOf(cause);
+      if (isForbidden(cause)) maySeeTotals.value = false;
     }
   };
   useEffect(() => poll(refresh, 2_000), []);

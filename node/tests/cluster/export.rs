@@ -428,6 +428,33 @@ fn graphml_loads_back_as_the_same_graph() {
 }
 
 #[test]
+fn only_an_edge_with_the_property_key_has_an_id_in_graphml() {
+    run(async {
+        let source = Cluster::of(1).await;
+        let folder = tempfile::tempdir().unwrap();
+        let client = source.client();
+        let end = client.execute_operation(node(&[], Properties::new())).await.unwrap().id;
+        for name in ["key", "key", "id"] {
+            let edge = CreateEdge {
+                r#type: "R".to_owned(),
+                source: Some(NodeRef::id(end)),
+                target: Some(NodeRef::id(end)),
+                properties: Properties::from([(name.to_owned(), Value::from("same"))]),
+            };
+            client.execute_operation(edge).await.unwrap();
+        }
+        export(&source, folder.path(), &["--format", "graphml"]).await;
+        let written = std::fs::read_to_string(folder.path().join("out/graph.graphml")).unwrap();
+        assert_eq!(written.matches("<edge id=").count(), 2, "{written}");
+
+        let target = Cluster::of(1).await;
+        let loaded = ended(kotoba(&target, folder.path(), ["load", "out/graph.graphml"])).await;
+        assert!(loaded.status.success(), "{}", stderr(&loaded));
+        assert_eq!(content(&target.client()).await, content(&client).await);
+    });
+}
+
+#[test]
 fn what_graphml_cannot_hold_is_refused_or_reported() {
     run(async {
         let cluster = Cluster::of(1).await;

@@ -5,7 +5,7 @@
 use std::io::{self, BufRead, BufReader, Cursor, Read};
 
 use super::dialect::{Dialect, Format, Quote};
-use super::error::LoadError;
+use super::error::{LayoutError, LoadError};
 use super::guess::roles::{self, Roles};
 use super::input::Input;
 use super::table::Header;
@@ -24,6 +24,8 @@ pub(super) enum Separation {
     Tabs,
     /// Another character separates two fields.
     Delimiter,
+    /// The file is a table that begins with its header. It has no comments, and is read as it is.
+    Table,
 }
 
 /// What the lines of an edge list show about it.
@@ -32,6 +34,7 @@ pub(super) struct Outline {
     pub format: Format,
     /// The ends are followed by a dictionary of Python, as in `1 2 {'weight': 3}`.
     pub has_dictionaries: bool,
+    pub begins_with_comment: bool,
     pub skipped_lines: u16,
     pub notes: Vec<String>,
 }
@@ -41,13 +44,19 @@ impl Outline {
         let mut text = BufReader::new(input.text(dialect.encoding, &Default::default())?);
         let (mut line, mut first, mut notes) = (Vec::new(), Vec::new(), Vec::new());
         let mut skipped_lines = dialect.skip_lines.unwrap_or(0);
-        let (mut number, mut has_size_line) = (0_u64, false);
+        let (mut number, mut has_size_line, mut begins_with_comment) = (0_u64, false, false);
         while read_line(&mut text, &mut line).map_err(|source| input.unreadable(source))? {
             number += 1;
             has_size_line |= number == 1 && line.starts_with(b"%%MatrixMarket") && dialect.skip_lines.is_none();
             if number <= u64::from(skipped_lines) || line.trim_ascii().is_empty() {
                 continue;
             }
+            // The whole file would be one comment.
+            if is_comment(&line) && line.trim_ascii_end().contains(&b'\r') {
+                let text = "text whose lines end with a carriage return alone";
+                return Err(input.misunderstood(LayoutError::Unsupported(text, "lines that end with a line feed")));
+            }
+            begins_with_comment |= is_comment(&line) && first.is_empty();
             if is_comment(&line) && !first.is_empty() {
                 notes.push(format!(
                     "line {number} is skipped as a comment, like every line that begins with # or %"
@@ -61,8 +70,7 @@ impl Outline {
         }
 
         let first = String::from_utf8_lossy(&first);
-        let third_word = first.split_ascii_whitespace().nth(2);
-        let has_dictionaries = third_word.is_some_and(|word| word == "{}" || word.starts_with("{'"));
+        let has_dictionaries = ends_with_dictionary(first.trim());
         let has_blanks = match dialect.delimiter {
             Some(delimiter) => delimiter == ' ',
             None => are_numbers(&first) && first.trim().contains(' ') || !first.contains([',', ';', '|', '\t']),
@@ -81,10 +89,18 @@ impl Outline {
             },
             format,
             has_dictionaries,
+            begins_with_comment,
             skipped_lines,
             notes,
         })
     }
+}
+
+/// Returns whether a line ends with a dictionary of Python, behind any delimiter that NetworkX may have been given.
+fn ends_with_dictionary(line: &str) -> bool {
+    let (ends, dictionary) = line.split_at(line.find('{').unwrap_or(line.len()));
+    let is_dictionary = dictionary == "{}" || dictionary.starts_with("{'") && dictionary.ends_with('}');
+    is_dictionary && ends.ends_with([' ', '\t', ',', ';', '|'])
 }
 
 /// Returns whether the first row names the columns. The second row shows what values look like.
@@ -164,7 +180,7 @@ impl<R: Read> AsCsv<R> {
         let has_blanks = match self.separation {
             Separation::Blanks => true,
             Separation::Tabs => !self.line.contains(&b'\t') && str::from_utf8(&self.line).is_ok_and(are_numbers),
-            Separation::Delimiter => false,
+            Separation::Delimiter | Separation::Table => false,
         };
         if !has_blanks {
             return converted.extend(&self.line);

@@ -18,6 +18,16 @@ pub enum LoadError {
     NoFileFits { path: PathBuf },
     #[error("{}: {problem}", path.display())]
     Layout { path: PathBuf, problem: LayoutError },
+    #[error(
+        "{}: {problem}\nThis mapping describes the files as far as they can be guessed. Check the ends, save it as \
+         mapping.toml, and give --mapping mapping.toml in place of the files.\n{mapping}",
+        path.display()
+    )]
+    NeedsMapping {
+        path: PathBuf,
+        problem: Box<LayoutError>,
+        mapping: String,
+    },
     #[error("mapping {} is invalid: {source}", path.display())]
     Mapping {
         path: PathBuf,
@@ -66,7 +76,10 @@ impl CommandError for LoadError {
     fn exit_code(&self) -> Exit {
         match self {
             LoadError::Send { source: error, .. } | LoadError::Cluster(error) => exit_code_of(error),
-            LoadError::Open { .. } | LoadError::Layout { .. } | LoadError::Mapping { .. } => Exit::Usage,
+            LoadError::Open { .. }
+            | LoadError::Layout { .. }
+            | LoadError::NeedsMapping { .. }
+            | LoadError::Mapping { .. } => Exit::Usage,
             _ => Exit::Refused,
         }
     }
@@ -104,6 +117,8 @@ pub enum LayoutError {
          --end-column, or use --edge-list for a file without a header"
     )]
     NoEnds { present: String },
+    #[error("the id {id:?} is also in {other}, but plain tables share one set of ids")]
+    SharedId { id: String, other: String },
     #[error("column {0} is given two roles")]
     TwoRoles(usize),
     #[error("the file is {0}, which cannot be loaded: convert it to {1}")]

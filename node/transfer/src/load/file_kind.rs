@@ -1,6 +1,7 @@
 //! Recognises the format of a file by its beginning.
 
 use std::io::{self, Read};
+use std::path::Path;
 use std::sync::{Arc, LazyLock};
 
 use encoding_rs::Encoding;
@@ -32,7 +33,6 @@ fn pattern(text: &str) -> Regex {
 
 /// Fails for the formats that are known, but cannot be loaded.
 pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> Result<FileKind, LoadError> {
-    static ARCHIVE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^[BD][GZ]V\d(?-u:[\x00-\x08\x1f\x28])"));
     static XML: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\s*<(\?xml|!--|!DOCTYPE|(\w+:)?graphml)"));
     static GRAPHML: LazyLock<Regex> = LazyLock::new(|| pattern(r"<(\w+:)?graphml[\s>]"));
     static DECLARED: LazyLock<Regex> = LazyLock::new(|| pattern(r#"^<\?xml[^>]*encoding=["']([\w-]+)"#));
@@ -63,13 +63,7 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
     if magic.starts_with(b"ARROW1\0") || magic.starts_with(b"FEA1\0") || magic.starts_with(b"\xff\xff\xff\xff") {
         return Err(input.misunderstood(LayoutError::Unsupported("Arrow or Feather", "Parquet")));
     }
-    // The dumps of Neo4j 4 are compressed archives without a mark of their own.
-    let is_named_dump = input
-        .path
-        .extension()
-        .is_some_and(|ending| ending == "dump" || ending == "backup");
-    let is_compressed = magic.starts_with(b"\x28\xb5\x2f\xfd") || magic.starts_with(b"\x1f\x8b");
-    if ARCHIVE.is_match(&magic) || (is_named_dump && is_compressed) {
+    if is_dump(&input.path, &magic) {
         return Err(input.misunderstood(LayoutError::Dump));
     }
     let text = beginning(&mut input.text(encoding, &Arc::default())?, TEXT_BYTES);
@@ -104,5 +98,17 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
         refuse(LayoutError::Script)
     } else {
         Ok(FileKind::Csv)
+    }
+}
+
+/// Returns whether a file that begins with these bytes is a dump or a backup of Neo4j.
+pub(crate) fn is_dump(path: &Path, magic: &[u8]) -> bool {
+    match magic {
+        [b'B' | b'D', b'G' | b'Z', b'V', b'0'..=b'9', 0..=8 | 0x1f | 0x28, ..] => true,
+        // The dumps of Neo4j 4 are zstd or gzip archives without a mark of their own.
+        [0x28, 0xb5, 0x2f, 0xfd, ..] | [0x1f, 0x8b, ..] => path
+            .extension()
+            .is_some_and(|ending| ending == "dump" || ending == "backup"),
+        _ => false,
     }
 }

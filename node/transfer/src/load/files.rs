@@ -100,9 +100,9 @@ pub(super) fn of_folder(folder: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf>), L
 
 /// Returns whether a folder has the mark of a finished job, and text files that are all named as its parts.
 fn is_table_of_spark(folder: &Path) -> bool {
-    let is_part = |path: &PathBuf| name_of(path).is_some_and(|name| name.starts_with("part-"));
+    let is_part = |path: &PathBuf| !is_parquet(path) && name_of(path).is_some_and(|name| name.starts_with("part-"));
     let has_only_parts = |parts: Parts| !parts.files.is_empty() && parts.files.iter().all(is_part);
-    folder.join("_SUCCESS").exists() && text_parts(folder).is_ok_and(has_only_parts)
+    folder.join("_SUCCESS").exists() && parts_in(folder).is_ok_and(has_only_parts)
 }
 
 /// The files of one table.
@@ -113,36 +113,42 @@ pub(super) struct Parts {
     pub skipped: Vec<PathBuf>,
 }
 
-/// Returns the Parquet files in a folder and in its partitions, or else its text files. Any other path stands for itself.
+/// Returns the Parquet files in a folder and in its partitions, or else the CSV files, or else the JSON files.
+///
+/// Any other path stands for itself.
 pub(super) fn parts_of(path: &Path) -> Result<Parts, LoadError> {
-    let mut parts = Parts::default();
-    if path.is_dir() {
-        add_parts(path, 0, &mut parts)?;
-        if parts.files.is_empty() {
-            parts = text_parts(path)?;
-        }
-    }
+    let mut parts = if path.is_dir() {
+        parts_in(path)?
+    } else {
+        Parts::default()
+    };
     if parts.files.is_empty() {
         parts.files.push(path.to_owned());
     }
     Ok(parts)
 }
 
-/// Returns the CSV files of a folder, or else its JSON files. Spark writes an empty file for a part without rows.
-fn text_parts(folder: &Path) -> Result<Parts, LoadError> {
+fn parts_in(folder: &Path) -> Result<Parts, LoadError> {
+    let mut all = Vec::new();
+    add_entries(folder, 0, &mut all)?;
+    let is_parquet_file = |path: &Path| is_parquet(path) && !path.is_dir();
+    let has_parquet = all.iter().any(|path| is_parquet_file(path));
+    // Spark writes an empty text file for a part without rows.
     let is_empty = |path: &Path| fs::metadata(path).is_ok_and(|file| file.is_file() && file.len() == 0);
-    let mut all = listed(folder)?;
-    all.retain(|path| !is_empty(path) && (path.is_dir() || !is_bookkeeping(path)));
+    let is_kept = |path: &Path| !is_bookkeeping(path) && (has_parquet || !is_empty(path));
+    all.retain(|path| path.is_dir() || is_parquet_file(path) || is_kept(path));
     let has_csv = all.iter().any(|path| is_csv(path));
-    let is_part = |path: &PathBuf| match has_csv {
-        true => is_csv(path),
-        false => is_json_lines(path) || has_ending(path, &[".json"]),
+    let is_part = |path: &PathBuf| match (has_parquet, has_csv) {
+        (true, _) => is_parquet_file(path),
+        (false, true) => is_csv(path),
+        (false, false) => is_json_lines(path) || has_ending(path, &[".json"]),
     };
     let (files, skipped) = all.into_iter().partition(is_part);
     Ok(Parts { files, skipped })
 }
 
-fn add_parts(folder: &Path, level: usize, parts: &mut Parts) -> Result<(), LoadError> {
+/// Adds what a folder holds, with the contents of each partition in its place.
+fn add_entries(folder: &Path, level: usize, entries: &mut Vec<PathBuf>) -> Result<(), LoadError> {
     if level > MAX_PARTITION_LEVELS {
         return Err(LoadError::Open {
             path: folder.to_owned(),
@@ -151,11 +157,9 @@ fn add_parts(folder: &Path, level: usize, parts: &mut Parts) -> Result<(), LoadE
     }
     for path in listed(folder)? {
         if is_partition(&path) {
-            add_parts(&path, level + 1, parts)?;
-        } else if is_parquet(&path) && !path.is_dir() {
-            parts.files.push(path);
-        } else if path.is_dir() || !is_bookkeeping(&path) {
-            parts.skipped.push(path);
+            add_entries(&path, level + 1, entries)?;
+        } else {
+            entries.push(path);
         }
     }
     Ok(())
@@ -163,8 +167,7 @@ fn add_parts(folder: &Path, level: usize, parts: &mut Parts) -> Result<(), LoadE
 
 /// Returns true for a folder that cannot be read too, so that the load reports the cause.
 fn has_parts(folder: &Path) -> bool {
-    let mut parts = Parts::default();
-    add_parts(folder, 0, &mut parts).is_err() || !parts.files.is_empty()
+    !parts_in(folder).is_ok_and(|parts| parts.files.is_empty())
 }
 
 fn is_partition(path: &Path) -> bool {

@@ -19,7 +19,7 @@ pub(super) struct Input {
     pub path: PathBuf,
     /// What there is to read, compressed or not.
     pub bytes: u64,
-    /// The columns that the names of its folders add, if it is a part of a Parquet table.
+    /// The columns that the names of its folders add, if it is a part of a table.
     pub partitions: Vec<Partition>,
     /// True if the file was found in the folder of a table.
     pub is_part: bool,

@@ -12,6 +12,7 @@ use super::error::{LoadError, RowError, excerpt};
 use super::ids;
 use super::layout::EdgeLayout;
 use super::plan::{Plan, Source};
+use super::table::Table;
 
 pub(super) const DEFAULT_LABEL: &str = "Node";
 const DEFAULT_KEY: &str = "id";
@@ -70,7 +71,7 @@ impl MissingNodes {
             });
             let value_type = match (id_column, id_type) {
                 (Some((table, column)), _)
-                    if column.value_type == ValueType::String && table.has_integers(column.index)? =>
+                    if column.value_type == ValueType::String && has_integers(plan, table, column.index)? =>
                 {
                     ValueType::Integer
                 }
@@ -106,6 +107,16 @@ impl Template {
             properties: [(self.key.clone(), value)].into(),
         })
     }
+}
+
+/// Returns whether a table of nodes stores integers in a column. Its first part may have no rows.
+fn has_integers(plan: &Plan, first: &Table, column: usize) -> Result<bool, LoadError> {
+    for Source { table, .. } in plan.nodes.iter().filter(|nodes| nodes.table.header == first.header) {
+        if table.has_integers(column)? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Returns the type `int` if all ids of a space are integers, and otherwise `string`.

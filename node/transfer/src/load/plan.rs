@@ -1,11 +1,13 @@
 //! Which files a load reads, in which order, and what each holds. All headers are read before anything is sent.
 
 mod arguments;
+mod draft;
 mod plain;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use encoding_rs::Encoding;
+use kotoba_proto::value::ValueType;
 
 use self::arguments::{split_argument, unless_alone};
 use super::dialect::Dialect;
@@ -70,6 +72,8 @@ pub(super) struct Plan {
     pub edge_lists: Vec<Source<EdgeLayout>>,
     pub missing_nodes: MissingNodes,
     pub used: plain::Used,
+    /// The first table whose ends are a mere guess. Such a plan is refused, and serves only to draft a mapping.
+    pub unclear: Option<(PathBuf, LayoutError)>,
     /// A document with both kinds of entity is in both lists.
     pub node_documents: Vec<Document>,
     pub edge_documents: Vec<Document>,
@@ -130,9 +134,15 @@ impl Plan {
         let needs_ids = edges
             .iter()
             .any(|(tables, _, is_edge_list)| *is_edge_list || is_plain(tables));
+        let first_start = match edges.first() {
+            Some((tables, _, is_edge_list)) if !nodes.is_empty() && is_plain(tables) => {
+                plain::first_start(&tables[0], *is_edge_list, roles)?
+            }
+            _ => None,
+        };
         for (name, tables, labels) in nodes {
             if is_plain(&tables) && (needs_ids || roles.are_given_for_nodes()) {
-                plan.add_plain_nodes(tables, labels, needs_ids, arguments)?;
+                plan.add_plain_nodes(tables, labels, needs_ids, first_start.as_deref(), arguments)?;
                 continue;
             }
             plan.add(tables, arguments.type_guess(false), |header, separator| {
@@ -162,6 +172,10 @@ impl Plan {
                 }
             }
             None => {}
+        }
+        draft::refuse_unclear(&plan)?;
+        if dialect.id_type != Some(ValueType::String) && plan.is_plain() && guess::whole_ids::apply(&mut plan)? {
+            plan.note("ids such as 7.0 are read as integers, unless you add --id-type string".to_owned());
         }
         Ok(plan)
     }
@@ -286,7 +300,7 @@ impl Plan {
                 return self.add_plain_edges(tables, None, false, arguments);
             }
             if is_plain(&tables) && roles.has_id(&first.header) {
-                return self.add_plain_nodes(tables, Vec::new(), true, arguments);
+                return self.add_plain_nodes(tables, Vec::new(), true, None, arguments);
             }
             return self.add(tables, arguments.type_guess(false), |header, separator| {
                 header::either(header, separator, dialect.id_type.as_ref())
@@ -387,6 +401,11 @@ impl Plan {
         of_nodes.chain(self.edges.iter().map(|source| &source.table))
     }
 
+    /// Returns whether the plan has nothing but plain tables and edge lists.
+    fn is_plain(&self) -> bool {
+        self.node_documents.is_empty() && self.tables().all(|table| is_plain(std::slice::from_ref(table)))
+    }
+
     pub(super) fn has_graphml(&self) -> bool {
         let is_graphml = |document: &Document| matches!(document.syntax, Syntax::GraphMl(_));
         self.node_documents.iter().any(is_graphml)
@@ -426,7 +445,9 @@ impl Plan {
             self.note(format!("{name}: {note}"));
         }
         if guess != TypeGuess::None {
-            guess::types::apply(&tables, &mut layout, guess == TypeGuess::ExceptIds)?;
+            for note in guess::types::apply(&mut tables, &mut layout, guess == TypeGuess::ExceptIds)? {
+                self.note(format!("{name}: {note}"));
+            }
         }
         for table in tables {
             match layout.clone() {

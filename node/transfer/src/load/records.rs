@@ -5,11 +5,13 @@
 use std::collections::BTreeMap;
 use std::fmt;
 use std::io::{self, BufReader, Read};
+use std::sync::LazyLock;
 
 use csv::StringRecord;
 use kotoba_import::rows::Next;
 use kotoba_proto::v1::Value;
 use kotoba_proto::value::from_json;
+use regex::Regex;
 use serde::Deserializer;
 use serde::de::{MapAccess, Visitor};
 use serde_json::Value as Json;
@@ -40,6 +42,8 @@ pub(super) struct RecordRows {
     positions: BTreeMap<String, usize>,
     /// How the load uses columns, by their positions.
     pub uses: BTreeMap<usize, ColumnUse>,
+    /// The values of the last columns, which come from the names of the file's folders.
+    pub partition: Vec<Value>,
     line: Vec<u8>,
     number: u64,
     /// The cells of the last row.
@@ -55,6 +59,7 @@ impl RecordRows {
             syntax,
             positions: header.iter().map(str::to_owned).zip(0..).collect(),
             uses: BTreeMap::new(),
+            partition: Vec::new(),
             line: Vec::new(),
             number: 0,
             cells: Vec::new(),
@@ -84,7 +89,9 @@ impl RecordRows {
             return Ok(Next::End);
         };
         self.cells.clear();
-        self.cells.resize(self.positions.len(), Ok(Value::null()));
+        self.cells
+            .resize(self.positions.len() - self.partition.len(), Ok(Value::null()));
+        self.cells.extend(self.partition.iter().cloned().map(Ok));
         self.problem = entries.as_ref().err().cloned().map(RowError::Entity);
         for (key, json) in entries.unwrap_or_default() {
             let changed = || io::Error::other("the file was changed during the load");
@@ -150,10 +157,20 @@ impl<'de> Visitor<'de> for InOrder {
 fn networkx_entries(line: &[u8]) -> Result<Entries, String> {
     let line = str::from_utf8(line).map_err(|_| RowError::NotUtf8.to_string())?;
     let (ends, dictionary) = line.split_at(line.find('{').unwrap_or(line.len()));
-    let ends = Vec::from_iter(ends.split_ascii_whitespace());
+    let ends = ends.trim_end_matches(' ');
+    let ends = match ends.chars().next_back() {
+        Some(delimiter @ ('\t' | ',' | ';' | '|')) if ends.matches(delimiter).count() == ENDS.len() => {
+            Vec::from_iter(ends.split_terminator(delimiter).map(str::trim))
+        }
+        _ => Vec::from_iter(ends.split_ascii_whitespace()),
+    };
     let entries = json_entries(python_as_json(dictionary).as_bytes()).ok();
     let Some(mut entries) = entries.filter(|_| ends.len() == ENDS.len()) else {
-        return Err("the line is not two ids without blanks and a dictionary of plain values".to_owned());
+        return Err(
+            "the line is not two ids and a dictionary of plain values (ids with blanks need another delimiter, such \
+             as a tab)"
+                .to_owned(),
+        );
     };
     for (key, id) in ENDS.into_iter().zip(ends) {
         if entries.iter().any(|(own, _)| own == key) {
@@ -166,13 +183,22 @@ fn networkx_entries(line: &[u8]) -> Result<Entries, String> {
     Ok(entries)
 }
 
-/// Rewrites the quotes and the constants of a Python literal. Whatever else JSON lacks stays, and is refused later.
+/// Rewrites the quotes, constants and tuples of a Python literal. Whatever else JSON lacks stays, and is refused later.
 fn python_as_json(mut rest: &str) -> String {
+    // NumPy 2 prints its scalars as `np.float64(0.5)` and `np.True_`.
+    static NUMPY: LazyLock<Regex> = LazyLock::new(|| {
+        Regex::new(r"np\.(?:(?:float|u?int)\d+\(([^()]*)\)|(True|False)_)").expect("the pattern is valid")
+    });
     let mut json = String::new();
     let constants = |text: &str| {
-        text.replace("True", "true")
+        NUMPY
+            .replace_all(text, "${1}${2}")
+            .replace("True", "true")
             .replace("False", "false")
             .replace("None", "null")
+            .replace(",)", ")")
+            .replace('(', "[")
+            .replace(')', "]")
     };
     while let Some(opening) = rest.find(['\'', '"']) {
         json += &constants(&rest[..opening]);

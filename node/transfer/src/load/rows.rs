@@ -8,6 +8,7 @@ use kotoba_proto::v1::Value;
 use kotoba_proto::v1::value::Kind;
 use kotoba_proto::value::{Properties, ValueType, to_json};
 
+use super::edits::Edits;
 use super::error::RowError;
 use super::field::{Notation, warning};
 use super::layout::{Column, LabelColumn, Shared};
@@ -18,9 +19,9 @@ use super::remarks::Remarks;
 pub(super) type TextRows = Rows<Box<dyn Read + Send>>;
 
 pub(super) enum FileRows {
-    Text(TextRows, Option<RowFilter>),
-    /// A row that has both ends is filled with empty fields up to this width.
-    EdgeList(TextRows, usize),
+    Text(TextRows, Option<RowFilter>, Edits),
+    /// A row that has both ends is filled with empty fields up to the width of the file.
+    EdgeList(TextRows, Edits),
     Parquet(Box<ParquetRows>),
     Records(Box<RecordRows>),
 }
@@ -46,16 +47,20 @@ impl FileRows {
         match self {
             FileRows::Parquet(rows) => rows.next(record),
             FileRows::Records(rows) => rows.next(record),
-            FileRows::EdgeList(rows, width) => {
+            FileRows::EdgeList(rows, edits) => {
                 let next = rows.next(record)?;
-                while (2..*width).contains(&record.len()) {
+                while (2..edits.stored_width).contains(&record.len()) {
                     record.push_field("");
                 }
+                edits.apply(record);
                 Ok(next)
             }
-            FileRows::Text(rows, None) => rows.next(record),
-            FileRows::Text(rows, Some(filter)) => loop {
+            FileRows::Text(rows, filter, edits) => loop {
                 let next = rows.next(record)?;
+                edits.apply(record);
+                let Some(filter) = filter.as_ref() else {
+                    return Ok(next);
+                };
                 let is_selected = match next {
                     Next::Row { .. } => record.get(filter.column).unwrap_or_default().is_empty() == filter.is_empty,
                     // A bad line is reported once.
@@ -101,14 +106,14 @@ impl FileRows {
 
     /// Returns whether a field of the last row had quotes in a text file.
     pub(super) fn was_quoted(&self, index: usize) -> bool {
-        matches!(self, FileRows::Text(text, _) if text.was_quoted(index))
+        matches!(self, FileRows::Text(text, _, edits) if index < edits.stored_width && text.was_quoted(index))
     }
 
     /// Warns of the properties of the last row that may not be loaded as their writer meant them.
     pub(super) fn remark_on(&self, shared: &Shared, record: &StringRecord, notation: &Notation, remarks: &mut Remarks) {
         // APOC quotes every field, and the plan has a note about its empty strings.
-        let is_of_apoc = matches!(self, FileRows::Text(_, Some(_)));
-        if let FileRows::Text(_, Some(filter)) = self
+        let is_of_apoc = matches!(self, FileRows::Text(_, Some(_), _));
+        if let FileRows::Text(_, Some(filter), _) = self
             && filter.has_values_of_other_kind(record)
         {
             remarks.add("a node has values after the column _start, or a relationship before it; these are left out");
@@ -154,10 +159,9 @@ impl FileRows {
         }
         for column in &shared.properties {
             let text = &record[column.index];
+            let is_empty_value = column.defaults.is_verbatim && text.is_empty() && self.was_quoted(column.index);
             let value = match self {
-                FileRows::Text(rows, _)
-                    if column.defaults.is_verbatim && text.is_empty() && rows.was_quoted(column.index) =>
-                {
+                FileRows::Text(..) if is_empty_value => {
                     let empty =
                         Notation::default().read(&column.value_type, &column.defaults, "", shared.array_delimiter);
                     empty.map(Some)

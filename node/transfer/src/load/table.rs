@@ -9,6 +9,7 @@ use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 
 use super::dialect::{Dialect, Format, Quote, lines_above_header};
 use super::edge_list::{self, AsCsv, Outline, Separation};
+use super::edits::Edits;
 use super::error::{LayoutError, LoadError, RowError};
 use super::field::Notation;
 use super::file_kind::{FileKind, recognise};
@@ -17,10 +18,13 @@ use super::header;
 use super::input::Input;
 use super::parquet::ParquetRows;
 use super::parquet::parts::{self, ColumnUse, Columns, Part};
+use super::partition::{self, Partition};
 use super::records::{RecordRows, RecordSyntax};
 use super::rows::{FileRows, RowFilter, TextRows};
 use kotoba_import::rows::{Next, Rows};
+use kotoba_proto::v1::Value;
 use kotoba_proto::v1::value::Kind;
+use kotoba_proto::value::ValueType;
 
 /// The names of the columns.
 pub(super) type Header = StringRecord;
@@ -42,6 +46,10 @@ pub(super) struct Table {
     pub edge_list: Option<Separation>,
     /// This is set for a file whose lines name their own values, with the use that the load makes of its columns.
     pub records: Option<(RecordSyntax, BTreeMap<usize, ColumnUse>)>,
+    /// The values of the last columns of a text file, which come from the names of its folders.
+    pub partition: Vec<Value>,
+    /// The columns of a text file in which `7.0` is the id `7`.
+    pub whole_ids: Vec<usize>,
     /// True if each entry of a map becomes a property.
     pub flattens: bool,
     /// True for the first of the files that share a header.
@@ -104,11 +112,13 @@ impl Table {
             parquet: None,
             edge_list: None,
             records: None,
+            partition: Vec::new(),
+            whole_ids: Vec::new(),
             flattens: false,
             is_first: at == 0,
             encoding: dialect.encoding,
         };
-        Ok(inputs.into_iter().enumerate().map(table).collect())
+        Ok(with_partitions(inputs.into_iter().enumerate().map(table).collect()))
     }
 
     /// Describes the files of an edge list, which are all written like the first. Adds what a person should know to `notes`.
@@ -125,9 +135,10 @@ impl Table {
             return Self::of(inputs, None, dialect);
         }
         let outline = Outline::of(input, dialect)?;
-        let name = input.path.display();
-        notes.extend(outline.notes.iter().map(|note| format!("{name}: {note}")));
+        let name = input.path.display().to_string();
+        let about_comments = outline.notes.iter().map(|note| format!("{name}: {note}"));
         if outline.has_dictionaries {
+            notes.extend(about_comments);
             return Self::of_records(inputs, RecordSyntax::NetworkX, dialect);
         }
         let mut first = Table {
@@ -143,6 +154,15 @@ impl Table {
         })?;
         rows.resize(2, Header::new());
         first.has_header = edge_list::is_header(&rows[0], &rows[1], roles);
+        // A table that begins with its header has no comments, so its ids may be hashtags.
+        if first.has_header && !outline.begins_with_comment && outline.separation != Separation::Blanks {
+            let mut tables = Self::of(inputs, None, dialect)?;
+            for table in &mut tables {
+                table.edge_list = Some(Separation::Table);
+            }
+            return Ok(tables);
+        }
+        notes.extend(about_comments);
         if first.has_header {
             first.header = Arc::new(join_options(&rows[0]));
         } else {
@@ -159,7 +179,8 @@ impl Table {
 
     /// Describes files whose lines name their own values. Their header has the keys of all lines.
     fn of_records(inputs: Vec<Input>, syntax: RecordSyntax, dialect: &Dialect) -> Result<Vec<Self>, LoadError> {
-        if dialect.delimiter.is_some() || dialect.quote.is_some() || dialect.skip_lines.is_some() {
+        let has_delimiter = dialect.delimiter.is_some() && syntax == RecordSyntax::Json;
+        if has_delimiter || dialect.quote.is_some() || dialect.skip_lines.is_some() {
             return Err(inputs[0].misunderstood(LayoutError::NotCsv("one with a record in each line")));
         }
         let mut header = match syntax {
@@ -179,7 +200,7 @@ impl Table {
             flattens: dialect.flatten,
             ..Self::without_header(inputs[0].clone(), dialect)
         };
-        Ok(first.for_each_of(inputs))
+        Ok(with_partitions(first.for_each_of(inputs)))
     }
 
     fn without_header(input: Input, dialect: &Dialect) -> Self {
@@ -197,6 +218,8 @@ impl Table {
             parquet: None,
             edge_list: None,
             records: None,
+            partition: Vec::new(),
+            whole_ids: Vec::new(),
             flattens: false,
             is_first: true,
             encoding: dialect.encoding,
@@ -247,6 +270,8 @@ impl Table {
             parquet: Some((part, columns.clone())),
             edge_list: None,
             records: None,
+            partition: Vec::new(),
+            whole_ids: Vec::new(),
             flattens: dialect.flatten,
             is_first: at == 0,
             encoding: None,
@@ -265,9 +290,10 @@ impl Table {
         if let Some((syntax, uses)) = &self.records {
             let mut rows = RecordRows::new(text, *syntax, &self.header);
             rows.uses.clone_from(uses);
+            rows.partition.clone_from(&self.partition);
             return Ok(FileRows::Records(Box::new(rows)));
         }
-        if let Some(separation) = self.edge_list {
+        if let Some(separation) = self.edge_list.filter(|separation| *separation != Separation::Table) {
             text = Box::new(AsCsv::new(text, separation, self.format.quote));
         }
         let known = Dialect {
@@ -284,10 +310,20 @@ impl Table {
         if self.has_header {
             read_header(&self.input, &mut rows)?;
         }
+        let edits = Edits {
+            stored_width: self.stored_width(),
+            partition: self.partition.clone(),
+            whole_ids: self.whole_ids.clone(),
+        };
         Ok(match self.edge_list {
-            Some(_) => FileRows::EdgeList(rows, self.header.len()),
-            None => FileRows::Text(rows, self.filter),
+            Some(_) => FileRows::EdgeList(rows, edits),
+            None => FileRows::Text(rows, self.filter, edits),
         })
+    }
+
+    /// Returns the number of columns of a text file, without those of its folders.
+    pub(super) fn stored_width(&self) -> usize {
+        self.header.len() - self.partition.len()
     }
 
     /// Shows each row to `look` until that returns false. Bad rows are passed over, because the load reports them.
@@ -328,12 +364,12 @@ impl Table {
 
     /// Returns whether a row of a text file repeats the header.
     pub(super) fn is_header(&self, record: &StringRecord) -> bool {
-        let is_equal = if self.format.keeps_spaces {
-            record.iter().map(str::trim).eq(self.header.iter().map(str::trim))
-        } else {
-            *record == *self.header
+        let is_equal = |(field, name): (&str, &str)| match self.format.keeps_spaces {
+            true => field.trim() == name.trim(),
+            false => field == name,
         };
-        is_equal && !self.has_typed_values()
+        let mut stored = record.iter().zip(self.header.iter()).take(self.stored_width());
+        record.len() == self.header.len() && !self.has_typed_values() && stored.all(is_equal)
     }
 
     pub(super) fn name(&self) -> Arc<str> {
@@ -345,6 +381,42 @@ impl Table {
         let whole = [UTF_8, UTF_16LE, UTF_16BE];
         self.encoding.is_some_and(|encoding| !whole.contains(&encoding))
     }
+}
+
+/// Gives the parts of a text table the columns that their folders name, unless the files store them too.
+fn with_partitions(mut tables: Vec<Table>) -> Vec<Table> {
+    fn find<'a>(input: &'a Input, name: &str) -> Option<&'a Partition> {
+        let found = input.partitions.iter().find(|partition| partition.name == name);
+        found.filter(|_| input.is_part)
+    }
+
+    let inputs = Vec::from_iter(tables.iter().map(|table| table.input.clone()));
+    let mut header = Header::clone(&tables[0].header);
+    let parts = inputs.iter().filter(|input| input.is_part);
+    for name in parts
+        .flat_map(|input| &input.partitions)
+        .map(|partition| partition.name.as_str())
+    {
+        if header.iter().any(|column| column == name) {
+            continue;
+        }
+        header.push_field(name);
+        let texts = Vec::from_iter(inputs.iter().filter_map(|input| find(input, name)?.text.as_deref()));
+        // In CSV, the column gets its type like any other.
+        let value_type = match tables[0].has_typed_values() {
+            true => partition::common_type(&texts),
+            false => ValueType::String,
+        };
+        for (table, input) in tables.iter_mut().zip(&inputs) {
+            let value = find(input, name).map(|partition| partition.value(&value_type));
+            table.partition.push(value.unwrap_or_else(Value::null));
+        }
+    }
+    let header = Arc::new(header);
+    for table in &mut tables {
+        table.header = header.clone();
+    }
+    tables
 }
 
 fn notation_of(dialect: &Dialect) -> Notation {

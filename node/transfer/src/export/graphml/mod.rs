@@ -89,14 +89,20 @@ impl GraphMl {
         Ok(writeln!(self.scratch, "</node>")?)
     }
 
-    /// Writes an edge without an id, because NetworkX would store the id in place of a property named `id`.
+    /// Writes an edge without an id if possible, because NetworkX would store the id in place of a property named `id`.
+    ///
+    /// An edge with the property `key` needs one, or else NetworkX merges the parallel edges that have the same key.
     fn add_edge(&mut self, edge: &Edge) -> Result<(), CliError> {
         let owner = Owner::Relationship(id::short(edge.id));
         let edge_type = edge.r#type.as_str();
         check_text(edge_type, || format!("the type {edge_type:?} of {owner}"))?;
+        write!(self.scratch, "<edge")?;
+        if edge.properties.contains_key("key") {
+            write!(self.scratch, r#" id="e{}""#, id::short(edge.id))?;
+        }
         write!(
             self.scratch,
-            r#"<edge source="n{}" target="n{}" label="{}">"#,
+            r#" source="n{}" target="n{}" label="{}">"#,
             id::short(edge.source),
             id::short(edge.target),
             Escaped(edge_type)

@@ -179,9 +179,14 @@ fn has_date(value_type: &ValueType) -> bool {
     )
 }
 
+/// Returns whether some program writes this text for a missing value.
+pub(super) fn is_usual_null(text: &str) -> bool {
+    USUAL_NULLS.iter().any(|null| null.eq_ignore_ascii_case(text))
+}
+
 fn advice(value_type: &ValueType, text: &str) -> String {
     let has_date = has_date(value_type);
-    if USUAL_NULLS.iter().any(|null| null.eq_ignore_ascii_case(text)) {
+    if is_usual_null(text) {
         format!("; if it stands for a missing value, use --null '{text}'")
     } else if has_date && text.parse::<f64>().is_ok() {
         "; if a spreadsheet wrote a day as a number, format the column as dates there".to_owned()

@@ -28,7 +28,7 @@ impl FromStr for Decimal {
 
 impl Decimal {
     /// The one by which alone a text is a number.
-    pub(super) fn shown_by(text: &str) -> Option<Self> {
+    pub(in crate::load) fn shown_by(text: &str) -> Option<Self> {
         match (Decimal::Point.plain(text), Decimal::Comma.plain(text)) {
             (Some(_), None) => Some(Decimal::Point),
             (None, Some(_)) => Some(Decimal::Comma),

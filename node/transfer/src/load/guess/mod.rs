@@ -2,3 +2,4 @@
 
 pub(super) mod roles;
 pub(super) mod types;
+pub(super) mod whole_ids;

@@ -9,7 +9,7 @@ use crate::load::table::Header;
 /// These names are compared in lower case, and without any character but letters and digits.
 const IDS: [&str; 4] = ["id", "nodeid", "node", "key"];
 const TYPES: [&str; 5] = ["type", "relationshiptype", "reltype", "relationship", "relation"];
-const ENDS: [[&str; 2]; 8] = [
+const ENDS: [[&str; 2]; 13] = [
     ["source", "target"],
     ["src", "dst"],
     ["from", "to"],
@@ -18,6 +18,11 @@ const ENDS: [[&str; 2]; 8] = [
     ["src", "dest"],
     ["head", "tail"],
     ["node1", "node2"],
+    ["id1", "id2"],
+    ["sender", "receiver"],
+    ["sender", "recipient"],
+    ["caller", "callee"],
+    ["payer", "payee"],
 ];
 /// `source_id` and `FromNodeId` name ends too. They go first, because `start` and `end` may be times.
 const END_SUFFIXES: [&str; 4] = ["id", "nodeid", "node", ""];
@@ -68,17 +73,18 @@ impl Roles {
         }
     }
 
-    /// Returns the header of a table of nodes with its roles. Without a likely name, the first column is the id.
-    pub(in crate::load) fn of_nodes(&self, header: &Header, needs_id: bool) -> Result<Header, LayoutError> {
+    /// Returns the header of a table of nodes with its roles. Without a likely name, the id is in `fallback`, which is
+    /// none if the table needs no id.
+    pub(in crate::load) fn of_nodes(&self, header: &Header, fallback: Option<usize>) -> Result<Header, LayoutError> {
         let mut columns = escaped(header);
         let id = match &self.id_column {
             Some(name) => Some(position(header, name)?),
-            None => needs_id.then(|| first_of(header, &IDS).or_else(|| first_named(header)).unwrap_or(0)),
+            None => fallback.map(|fallback| first_of(header, &IDS).unwrap_or(fallback)),
         };
         if let Some(id) = id {
             columns[id] = match header::typed_property(id, &header[id]) {
                 Some(typed) => format!("{}:ID{{id-type:{}}}", typed.key, typed.value_type),
-                None if header[id].is_empty() => "id:ID".to_owned(),
+                None if unnamed_index(header) == Some(id) => "id:ID".to_owned(),
                 None => format!("{}:ID", &header[id]),
             };
         }
@@ -157,7 +163,27 @@ fn distinct(columns: &[usize]) -> Result<(), LayoutError> {
     repeated.map_or(Ok(()), |at| Err(LayoutError::TwoRoles(columns[at] + 1)))
 }
 
-fn first_named(header: &Header) -> Option<usize> {
+/// Returns these roles with the likeliest ends of a header that has no usual names for them.
+pub(in crate::load) fn with_likeliest_ends(roles: &Roles, header: &Header) -> Option<Roles> {
+    let names = header.iter().map(simplified).zip(1_usize..);
+    let mut columns = Vec::from_iter(names.filter(|(name, _)| !name.is_empty() && name != "id"));
+    if columns.iter().filter(|(name, _)| name.ends_with("id")).count() >= 2 {
+        columns.retain(|(name, _)| name.ends_with("id"));
+    }
+    Some(Roles {
+        start_column: Some(columns.first()?.1.to_string()),
+        end_column: Some(columns.get(1)?.1.to_string()),
+        ..roles.clone()
+    })
+}
+
+/// Returns the column in which pandas or R has written an index without a name.
+pub(in crate::load) fn unnamed_index(header: &Header) -> Option<usize> {
+    let is_index = |(index, name): (usize, &str)| index == 0 && name.is_empty() || name == "__index_level_0__";
+    header.iter().enumerate().position(is_index)
+}
+
+pub(in crate::load) fn first_named(header: &Header) -> Option<usize> {
     header.iter().position(|name| !name.is_empty())
 }
 
@@ -166,7 +192,7 @@ fn first_of(header: &Header, names: &[&str]) -> Option<usize> {
     names.iter().find_map(position)
 }
 
-fn simplified(column: &str) -> String {
+pub(in crate::load) fn simplified(column: &str) -> String {
     let name = header::typed_property(0, column).map_or_else(|| column.to_owned(), |typed| typed.key);
     name.to_lowercase()
         .replace(|character: char| !character.is_alphanumeric(), "")

@@ -49,7 +49,7 @@ impl Plan {
         }
         if !names.is_empty() {
             self.note(format!(
-                "skipped, because they are neither parts of the table nor NAME=VALUE folders of Parquet files: {}",
+                "skipped, because they are neither parts of the table nor NAME=VALUE folders: {}",
                 names.join(", ")
             ));
         }
@@ -73,7 +73,7 @@ impl Plan {
             if !names.any(|column| column == name) {
                 self.note(format!(
                     "the value in the name of the folder {name}=… is not loaded; it becomes a property only if you name \
-                     the folder of a whole Parquet table"
+                     the folder of a whole table, whose columns have names"
                 ));
             }
         }

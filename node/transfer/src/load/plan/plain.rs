@@ -2,6 +2,7 @@
 
 use super::{Arguments, Plan};
 use crate::load::error::{LayoutError, LoadError};
+use crate::load::guess::roles::{self, Roles};
 use crate::load::header;
 use crate::load::layout::Layout;
 use crate::load::missing_nodes::DEFAULT_LABEL;
@@ -18,12 +19,13 @@ pub(in crate::load) struct Used {
 }
 
 impl Plan {
-    /// Adds a table of nodes. It needs an id if relationships are loaded with it.
+    /// Adds a table of nodes. It needs an id if relationships are loaded with it, and `first_start` is an id that they name.
     pub(super) fn add_plain_nodes(
         &mut self,
         tables: Vec<Table>,
         mut labels: Vec<String>,
         needs_id: bool,
+        first_start: Option<&str>,
         arguments: &Arguments,
     ) -> Result<(), LoadError> {
         let first = &tables[0];
@@ -31,9 +33,11 @@ impl Plan {
         if first.has_header && header::is_value(&first.header[0]) {
             return Err(misunderstood(LayoutError::no_header(&first.header)));
         }
+        let first_start = first_start.filter(|_| !arguments.roles.has_id(&first.header));
+        let fallback = needs_id.then(|| likeliest_id(first, first_start)).transpose()?;
         let with_roles = arguments
             .roles
-            .of_nodes(&first.header, needs_id)
+            .of_nodes(&first.header, fallback)
             .map_err(misunderstood)?;
         let id_type = arguments.dialect.id_type.as_ref();
         let has_label_column = with_roles
@@ -65,9 +69,18 @@ impl Plan {
     ) -> Result<(), LoadError> {
         let first = &tables[0];
         let first_row = edge_type.is_none().then(|| first.first_row()).transpose()?;
-        let with_roles = arguments
-            .roles
-            .of_edges(&first.header, first_row.as_ref(), is_edge_list);
+        let with = |roles: &Roles| roles.of_edges(&first.header, first_row.as_ref(), is_edge_list);
+        let mut with_roles = with(arguments.roles);
+        // The plan is completed with a guess, so that the error can offer a mapping for all its files.
+        if let Err(problem @ LayoutError::NoEnds { .. }) = with_roles.clone()
+            && !first.header.iter().any(header::is_value)
+            && let Some(Ok(guessed)) = roles::with_likeliest_ends(arguments.roles, &first.header)
+                .as_ref()
+                .map(with)
+        {
+            self.unclear.get_or_insert((first.input.path.clone(), problem));
+            with_roles = Ok(guessed);
+        }
         let with_roles = with_roles.map_err(|problem| first.input.misunderstood(problem))?;
         let has_type_column = with_roles
             .iter()
@@ -103,4 +116,28 @@ impl Plan {
             self.note(format!("{}: {}", table.name(), roles.join(", ")));
         }
     }
+}
+
+/// Returns the id of the start node in the first row of a table of relationships.
+pub(super) fn first_start(table: &Table, is_edge_list: bool, roles: &Roles) -> Result<Option<String>, LoadError> {
+    let with_roles = roles.of_edges(&table.header, None, is_edge_list).unwrap_or_default();
+    let Some(start) = with_roles.iter().position(|column| column == ":START_ID") else {
+        return Ok(None);
+    };
+    Ok(table.first_row()?.get(start).map(str::to_owned))
+}
+
+/// Returns the first column that has a name, or the index of pandas if only that holds the given id.
+fn likeliest_id(table: &Table, id: Option<&str>) -> Result<usize, LoadError> {
+    let named = roles::first_named(&table.header).unwrap_or(0);
+    let Some((index, id)) = roles::unnamed_index(&table.header).zip(id) else {
+        return Ok(named);
+    };
+    let (mut is_in_named, mut is_in_index) = (false, false);
+    table.scan(|record| {
+        is_in_named = record.get(named) == Some(id);
+        is_in_index |= record.get(index) == Some(id);
+        !is_in_named
+    })?;
+    Ok(if is_in_index && !is_in_named { index } else { named })
 }

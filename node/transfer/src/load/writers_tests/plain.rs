@@ -41,6 +41,153 @@ async fn an_edge_list_creates_its_nodes() {
 }
 
 #[tokio::test]
+async fn the_dictionaries_of_networkx_may_follow_any_delimiter_and_hold_numbers_of_numpy() {
+    let expected = r#"Node id="a b"; Node id="c"; -RELATED-> w=1"#;
+    for line in ["a b\tc\t{'w': 1}", "a b,c,{'w': 1}", "a b, c, {'w': np.int64(1)}"] {
+        assert_eq!(outcome(line, "--edge-list @f").await, expected, "{line:?}");
+    }
+    let line = "1 1 {'ok': np.True_, 'p': (1, 2), 's': '(x)', 'w': np.float64(0.5)}";
+    assert_eq!(
+        outcome(line, "--edge-list @f").await,
+        r#"Node id=1; -RELATED-> ok=true p=[1,2] s="(x)" w=0.5"#
+    );
+}
+
+#[tokio::test]
+async fn an_edge_list_that_begins_with_a_header_has_no_comments() {
+    assert_eq!(
+        outcome("source,target,text\n#a,#b\n#b,#a,\"x\n#y\"\n", "--edge-list @f").await,
+        r##"Node id="#a"; Node id="#b"; -RELATED->; -RELATED-> text="x\n#y""##
+    );
+    assert_eq!(
+        outcome("# a\ncaller,callee\n# b\nx,x\n", "--edge-list @f").await,
+        r#"Node id="x"; -RELATED->"#
+    );
+}
+
+#[tokio::test]
+async fn a_spreadsheet_with_semicolons_shows_its_decimal_separator() {
+    let commas = "\u{feff}source;target;km;version\r\n1;1;1,250;1.2\r\n1;1;0,5;1.3\r\n";
+    let commas = text(commas, "--edge-list @f").await.unwrap();
+    assert_eq!(commas.graph[1], r#"-RELATED-> km=1.25 version="1.2""#);
+    commas.assert_says(&["decimal commas"]);
+    let points = outcome("id;km\n1;1.125\n2;0.5\n", "@f").await;
+    assert_eq!(points, "Node id=1 km=1.125; Node id=2 km=0.5");
+    let unclear = text("id;km\n1;1.250\n", "@f").await.unwrap();
+    assert_eq!(unclear.graph, [r#"Node id=1 km="1.250""#]);
+    unclear.assert_says(&["--decimal"]);
+}
+
+#[tokio::test]
+async fn a_word_for_a_missing_value_is_named_if_it_prevents_a_type() {
+    let table = "id,age\n1,NA\n2,30\n";
+    text(table, "@f").await.unwrap().assert_says(&["--null 'NA'"]);
+    assert_eq!(outcome(table, "@f --null NA").await, "Node age=30 id=2; Node id=1");
+}
+
+#[tokio::test]
+async fn ids_that_are_written_as_floats_are_integers_if_all_are_whole() {
+    for (content, options, expected) in [
+        ("source,target\n1,1.0\n", "", "Node id=1; -RELATED->"),
+        ("1.200000000000000000e+01 12\n", "", "Node id=12; -RELATED->"),
+        ("1.0 1.1\n", "", r#"Node id="1.0"; Node id="1.1"; -RELATED->"#),
+        ("1.0 1.0\n", " --id-type string", r#"Node id="1.0"; -RELATED->"#),
+    ] {
+        let command = format!("--edge-list @f{options}");
+        assert_eq!(outcome(content, &command).await, expected, "{content:?}");
+    }
+    let tables = [("n", "id,x\n1.0,1.0\n"), ("r", "source,target\n1,1.0\n")];
+    let loaded = of_files(&tables, "--nodes @n=P --relationships @r=R").await.unwrap();
+    assert_eq!(loaded.graph, ["P id=1 x=1.0", "-R->"]);
+    loaded.assert_says(&["are read as integers"]);
+}
+
+#[tokio::test]
+async fn the_index_of_pandas_is_the_id_if_the_relationships_name_it() {
+    let tables = [
+        ("n", ",name\n0,Ada\n"),
+        ("by_index", ",source,target\n0,0,0\n"),
+        ("by_name", ",source,target\n0,Ada,Ada\n"),
+    ];
+    let by_index = of_files(&tables, "--nodes @n=P --relationships @by_index=R").await;
+    assert_eq!(by_index.unwrap().graph, [r#"P id=0 name="Ada""#, "-R->"]);
+    let by_name = of_files(&tables, "--nodes @n=P --relationships @by_name=R").await;
+    assert_eq!(by_name.unwrap().graph, [r#"P name="Ada""#, "-R->"]);
+}
+
+#[tokio::test]
+async fn the_partitions_of_a_text_table_are_its_columns() {
+    let parts = [
+        ("c/_SUCCESS", ""),
+        ("c/year=2024/part-0.csv", "id,s\n1,a\n"),
+        ("c/year=__HIVE_DEFAULT_PARTITION__/part-0.csv", "id,s\n2,b\n"),
+        ("j/year=2024/part-0.json", "{\"id\":1,\"s\":\"a\"}\n"),
+        (
+            "j/year=__HIVE_DEFAULT_PARTITION__/part-0.json",
+            "{\"id\":2,\"s\":\"b\"}\n",
+        ),
+        ("r/type=A%2FB/part-0.csv", "src,dst\n1,2\n"),
+        ("long/year=__HIVE_DEFAULT_PARTITION__/part-0.csv", "id\n1,2\n"),
+    ];
+    for nodes in ["c", "j"] {
+        for option in ["--relationships", "--edge-list"] {
+            let loaded = of_files(&parts, &format!("--nodes @{nodes}=P {option} @r")).await;
+            let expected = [r#"P id=1 s="a" year=2024"#, r#"P id=2 s="b""#, "-A/B->"];
+            assert_eq!(loaded.unwrap().graph, expected, "{nodes} {option}");
+        }
+    }
+    assert_eq!(of_files(&parts, "@c").await.unwrap().graph.len(), 2);
+    let refused = of_files(&parts, "--nodes @long=P").await.unwrap_err();
+    assert!(refused.contains("fields where the header has"), "{refused}");
+}
+
+#[tokio::test]
+async fn the_mapping_in_an_error_loads_the_files() {
+    let folder = files(&[
+        ("p.csv", ",id,name\n0,1,Ada\n"),
+        ("m/year=1999/part-0.csv", "id,stars\n1,4.5\n"),
+        ("seen.csv", "times,person_id,movie_id\n2,1,1\n"),
+        ("r.csv", "source,target\n1,1\n"),
+    ]);
+    let (person, movie) = (r#"Person id=1 name="Ada""#, "Movie id=1 stars=4.5 year=1999");
+    for (command, said, expected) in [
+        (
+            "--nodes @p.csv=Person --relationships @seen.csv=R",
+            ["--start-column", "start_column = \"person_id\""],
+            vec![person, "-R-> times=2"],
+        ),
+        (
+            "--nodes @p.csv=Person --nodes @m=Movie --relationships @seen.csv=R",
+            ["start = \"Person\"", "end = \"Movie\""],
+            vec![movie, person, "-R-> times=2"],
+        ),
+        (
+            "--nodes @p.csv=Person --nodes @m=Movie --relationships @r.csv=R",
+            ["the id \"1\" is also in", "id_space = \"Movie\""],
+            vec![movie, person, "-R->"],
+        ),
+    ] {
+        let error = plan_in(folder.path(), command).unwrap_err();
+        assert!(said.iter().all(|text| error.contains(text)), "{error}");
+        let mapping = &error[error.find("[[nodes]]").unwrap()..];
+        fs::write(folder.path().join("mapping.toml"), mapping).unwrap();
+        let loaded = load_in(folder.path(), "--mapping @mapping.toml").await;
+        assert_eq!(loaded.unwrap().graph, expected, "{mapping}");
+    }
+}
+
+#[test]
+fn missing_nodes_have_integer_ids_even_if_the_first_part_has_no_id() {
+    let parts = [
+        ("n/part-0.json", "{\"id\":null}\n"),
+        ("n/part-1.json", "{\"id\":1}\n"),
+        ("r", "1 2\n"),
+    ];
+    let plan = plan_in(files(&parts).path(), "--nodes @n=P --edge-list @r").unwrap();
+    assert_eq!(plan.missing_nodes.templates[""].value_type.to_string(), "int");
+}
+
+#[tokio::test]
 async fn a_skipped_row_of_an_edge_list_creates_no_nodes() {
     let folder = files(&[("f", "1 2\n3 4 far\n5\n")]);
     let memory = Memory::default();
@@ -92,6 +239,9 @@ fn a_guessed_type_fits_every_value() {
         ("2024-02-29", "date"),
         ("2024-02-29 10:00:00", "localdatetime"),
         ("2024-02-29T10:00:00Z", "datetime"),
+        ("1\ninf\nNaN\n3.2e-120", "float"),
+        ("inf\nNaN", "string"),
+        ("1\nNA", "string"),
         ("2023-02-29", "string"),
         ("1\n01067", "string"),
         ("+49", "string"),
@@ -147,6 +297,8 @@ async fn a_refusal_names_its_cause() {
     for (content, command, expected) in [
         ("a b\nNew York c\n", "--edge-list @f", "f:2: column \"weight\""),
         ("1\t2\t3\n1\t\t3\n", "--edge-list @f", "f:2: the id is empty"),
+        ("# a\r1 2\r", "--edge-list @f", "a carriage return"),
+        ("New York Oslo {}\n", "--edge-list @f", "f:1: the line is not two ids"),
         ("a,b\n1,2\n", "--relationships @f", "--start-column"),
         (":ID\n1\n", "@f --id-column a", "apply only to tables of nodes"),
         (":ID\n1\n", "@f --node-label A", "applies to none"),

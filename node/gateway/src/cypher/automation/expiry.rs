@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::join_all;
 use kotoba_cypher::{Cell, Counters};
 use kotoba_graph::key::DatabaseId;
 use kotoba_graph::quoting::quoted;
@@ -26,11 +27,14 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// After a pass without a backlog, the leader rests at least so many times as long as it has worked.
 const REST_FACTOR: u32 = 4;
 const CANDIDATES_OF_A_TURN: u64 = 20_000;
-const ENTITIES_OF_A_TRANSACTION: usize = 500;
+const ENTITIES_OF_A_TRANSACTION: usize = 200;
+/// One transaction at a time disturbs clients least. From this delay on, it matters more that expiry keeps up.
+const HURRY_AFTER: Duration = Duration::from_secs(60);
+const TRANSACTIONS_IN_A_HURRY: usize = 4;
 /// A smaller number is probably in seconds. As milliseconds, this one is in 1973.
 const LEAST_MILLISECONDS: i64 = 100_000_000_000;
 /// A turn ends after so many of its transactions have failed.
-const FAILURES_OF_A_TURN: usize = 32;
+const FAILURES_OF_A_TURN: usize = 64;
 const MAX_UNDELETABLE: usize = 1_000;
 const RETRY_UNDELETABLE_AFTER: Duration = Duration::from_secs(600);
 
@@ -163,10 +167,7 @@ fn milliseconds_of(value: &Value) -> Option<i64> {
 
 impl Turn<'_> {
     fn report(&self, clocks: Clocks, failure: Option<&Failure>) {
-        let due_ms = self
-            .oldest_ms
-            .map(|oldest_ms| self.after_ms.saturating_add_signed(oldest_ms));
-        let delay = Duration::from_millis(clocks.median_ms.saturating_sub(due_ms.unwrap_or(self.safe_ms)));
+        let delay = self.delay_at(clocks.median_ms);
         let of_entity = self.undeletable.values().next().map(|(_, failure)| failure);
         let subject = Subject::Expiry(self.index.id);
         self.gateway.note_run(subject, delay, failure.or(of_entity));
@@ -177,7 +178,9 @@ impl Turn<'_> {
     async fn find_pages(&mut self) -> Result<Vec<Vec<String>>, Failure> {
         let mut pages = Vec::new();
         for condition in conditions(&self.index.definition) {
-            let ids = self.candidates(&condition).await?;
+            let mut ids = self.candidates(&condition).await?;
+            // Neighbouring ids share a partition, and the blocks of its store.
+            ids.sort_unstable();
             self.has_more |= ids.len() == self.max_candidates();
             pages.extend(ids.chunks(ENTITIES_OF_A_TRANSACTION).map(<[String]>::to_vec));
         }
@@ -191,36 +194,58 @@ impl Turn<'_> {
         self.gateway.query_limits.max_rows.min(CANDIDATES_OF_A_TURN) as usize
     }
 
-    /// A page that fails for a lasting reason is halved, until the entity that causes the failure is found.
+    /// Returns how long ago the oldest candidate has expired, or else how far the slowest clock is behind.
+    fn delay_at(&self, now_ms: u64) -> Duration {
+        let due_ms = self
+            .oldest_ms
+            .map(|oldest_ms| self.after_ms.saturating_add_signed(oldest_ms));
+        Duration::from_millis(now_ms.saturating_sub(due_ms.unwrap_or(self.safe_ms)))
+    }
+
     async fn delete_pages(&mut self, mut pages: Vec<Vec<String>>) -> Result<(), Failure> {
-        pages.reverse();
+        let is_late = self.delay_at(self.safe_ms) > HURRY_AFTER;
+        let at_once = if is_late { TRANSACTIONS_IN_A_HURRY } else { 1 };
         let mut failures = 0;
-        while let Some(mut ids) = pages.pop() {
-            let Err(failure) = self.delete(&ids).await else {
-                self.undeletable.remove(&ids[0]);
-                continue;
-            };
-            failures += 1;
-            let is_full = self.undeletable.len() >= MAX_UNDELETABLE && !self.undeletable.contains_key(&ids[0]);
-            if is_passing(&failure) || is_full || failures > FAILURES_OF_A_TURN {
-                return Err(failure);
+        pages.reverse();
+        while !pages.is_empty() {
+            let taken = pages.split_off(pages.len().saturating_sub(at_once));
+            let outcomes = join_all(taken.iter().map(|ids| self.delete(ids))).await;
+            self.deleted += outcomes.iter().flatten().sum::<u64>();
+            for (ids, outcome) in taken.into_iter().zip(outcomes) {
+                let Err(failure) = outcome else {
+                    self.undeletable.remove(&ids[0]);
+                    continue;
+                };
+                failures += 1;
+                if is_passing(&failure) || failures > FAILURES_OF_A_TURN {
+                    return Err(failure);
+                }
+                pages.extend(self.narrow_down(ids, failure)?);
             }
-            if ids.len() > 1 {
-                pages.push(ids.split_off(ids.len() / 2));
-                pages.push(ids);
-                continue;
-            }
-            let message = format!(
-                "the entity with the element id {} cannot be deleted: {}",
-                ids[0], failure.message
-            );
-            let failure = Failure::new(failure.code, message);
-            self.undeletable.insert(ids.remove(0), (Instant::now(), failure));
         }
         Ok(())
     }
 
-    /// Returns the element ids of the oldest entities that meet a condition.
+    /// Returns the halves of a page that has failed for a lasting reason. A single entity is noted as undeletable instead.
+    fn narrow_down(&mut self, mut ids: Vec<String>, failure: Failure) -> Result<Vec<Vec<String>>, Failure> {
+        if self.undeletable.len() >= MAX_UNDELETABLE && !self.undeletable.contains_key(&ids[0]) {
+            return Err(failure);
+        }
+        if ids.len() > 1 {
+            return Ok(vec![ids.split_off(ids.len() / 2), ids]);
+        }
+        let message = format!(
+            "the entity with the element id {} cannot be deleted: {}",
+            ids[0], failure.message
+        );
+        let failure = Failure::new(failure.code, message);
+        self.undeletable.insert(ids.remove(0), (Instant::now(), failure));
+        Ok(Vec::new())
+    }
+
+    /// Returns the element ids of some entities that meet a condition. Each partition gives its oldest ones first.
+    ///
+    /// An `ORDER BY` would read all entities that have the same time, in every turn.
     async fn candidates(&mut self, condition: &str) -> Result<Vec<String>, Failure> {
         let definition = &self.index.definition;
         let (label, property) = (quoted(&definition.label), quoted(&definition.properties[0]));
@@ -230,7 +255,7 @@ impl Turn<'_> {
         };
         let text = format!(
             "MATCH {pattern} WHERE {condition} AND NOT elementId(e) IN $ids \
-             RETURN elementId(e), e.{property} ORDER BY e.{property} LIMIT {}",
+             RETURN elementId(e), e.{property} LIMIT {}",
             self.max_candidates()
         );
         let skipped = Vec::from_iter(self.undeletable.keys().cloned());
@@ -245,7 +270,8 @@ impl Turn<'_> {
         Ok(ids)
     }
 
-    async fn delete(&mut self, ids: &[String]) -> Result<(), Failure> {
+    /// Returns the number of entities that were deleted.
+    async fn delete(&self, ids: &[String]) -> Result<u64, Failure> {
         let definition = &self.index.definition;
         let [of_times, of_numbers] = conditions(definition);
         let (pattern, is_indexed) = match definition.of_edges {
@@ -258,11 +284,10 @@ impl Turn<'_> {
              AND CASE WHEN {is_indexed} THEN {of_times} OR {of_numbers} END DETACH DELETE e"
         );
         let (_, counters) = self.perform(text, ids).await?;
-        self.deleted += match definition.of_edges {
+        Ok(match definition.of_edges {
             true => counters.relationships_deleted,
             false => counters.nodes_deleted,
-        };
-        Ok(())
+        })
     }
 
     async fn perform(&self, text: String, ids: &[String]) -> Result<(Vec<Vec<Cell>>, Counters), Failure> {

@@ -187,6 +187,13 @@ mod tests {
         let folders = ["cases", "cases-2026"].map(|name| std::fs::read_dir(format!("{ORACLE}/{name}")).unwrap());
         let files = folders.into_iter().flatten();
         let cases = String::from_iter(files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()));
+        // The recorded server has only APOC Core.
+        let of_apoc_extended = [
+            "apoc.trigger.nodesByLabel",
+            "apoc.trigger.propertiesByKey",
+            "apoc.ttl.expire",
+            "apoc.ttl.expireIn",
+        ];
         let background = std::fs::read_to_string(format!("{ORACLE}/background/cases.cypher")).unwrap();
         let with_arguments = Builtin::functions()
             .chain(Builtin::procedures())
@@ -196,8 +203,9 @@ mod tests {
             .filter(|name| !name.starts_with("kotoba.") && !exempt.contains(name))
             // The cases in `oracle/algorithms` compare these with another server.
             .filter(|name| !name.starts_with(gds::PREFIX))
-            // The cases in `oracle/background` compare jobs and triggers. Only APOC Extended has expiry.
-            .filter(|name| !background.contains(&format!("{name}(")) && !name.starts_with("apoc.ttl."))
+            // The cases in `oracle/background` compare jobs and triggers.
+            .filter(|name| !background.contains(&format!("{name}(")))
+            .filter(|name| !of_apoc_extended.contains(name))
             .filter(|name| !cases.contains(&format!("@{name}(")));
         assert_eq!(Vec::from_iter(missing), [""; 0], "these need a line with :vary");
     }

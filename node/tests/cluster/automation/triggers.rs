@@ -155,3 +155,22 @@ fn a_write_costs_nothing_more_in_a_database_without_active_triggers() {
         }
     });
 }
+
+#[test]
+fn the_functions_of_triggers_pick_nodes_by_label_and_changes_by_property() {
+    simulate(async {
+        let cluster = Cluster::of(1).await;
+        let mut shop = Database::new_shop(&cluster).await;
+        shop.install(
+            "count",
+            "before",
+            "CREATE (:Seen {counts: [size(apoc.trigger.nodesByLabel($assignedLabels, 'A')), \
+             size(apoc.trigger.nodesByLabel($assignedLabels, null)), \
+             size(apoc.trigger.nodesByLabel($assignedNodeProperties, 'B')), \
+             size(apoc.trigger.propertiesByKey($assignedNodeProperties, 'k')), \
+             size(apoc.trigger.propertiesByKey($assignedNodeProperties, 'absent'))]})",
+        );
+        shop.run("CREATE (:A:B {k: 1, j: 1}), (:A {k: 2}), (:B), (:C {k: 3})");
+        assert_eq!(shop.query("MATCH (s:Seen) RETURN s.counts"), "[2, 4, 1, 3, 0]");
+    });
+}

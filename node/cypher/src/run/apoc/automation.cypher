@@ -56,3 +56,17 @@
 // DBMS kotoba.triggers() :: (name :: STRING, phase :: STRING, state :: STRING, lastRun :: ZONED DATETIME,
 //   delay :: DURATION, failures :: INTEGER, error :: STRING, lost :: INTEGER, statement :: STRING)
 // Lists the [triggers](../automation.md#monitoring) of the database with their last runs, like `SHOW TRIGGERS`.
+
+// FUNCTION apoc.trigger.nodesByLabel(labelEntries :: MAP, label :: STRING) :: LIST<ANY>
+// Returns the nodes with a label from a trigger's map of labels or of node properties. A null label stands for all.
+COLLECT {
+  UNWIND keys(labelEntries) AS key
+  UNWIND labelEntries[key] AS entry
+  WITH key, entry, CASE WHEN entry IS :: NODE THEN entry ELSE entry.node END AS node
+  WHERE label IS NULL OR CASE WHEN entry IS :: NODE THEN key = label ELSE label IN labels(node) END
+  RETURN DISTINCT node
+}
+
+// FUNCTION apoc.trigger.propertiesByKey(propertyEntries :: MAP, key :: STRING) :: LIST<ANY>
+// Returns the changes of one property from a trigger's map of properties, or an empty list.
+coalesce(propertyEntries[key], [])

@@ -13,12 +13,16 @@ use super::schema::Row;
 
 pub(super) const TRIGGERS: &str = "CALL apoc.trigger.list()";
 pub(super) const JOBS: &str = "CALL apoc.periodic.list()";
+/// Only another KotobaDB has such indexes. With their expiry, the target would delete data before it is verified.
+pub(super) const EXPIRING_INDEXES: &str = "SHOW INDEXES YIELD name, options WHERE options.expireAfter IS NOT NULL";
 
 /// The triggers and jobs of Neo4j. Its text is empty if there are none.
 pub(super) struct Automation {
     /// These lines of Cypher install the triggers.
     pub statements: Vec<String>,
     pub jobs: Vec<Job>,
+    /// The rows of [`EXPIRING_INDEXES`].
+    pub expiring_indexes: Vec<Row>,
 }
 
 #[derive(Serialize)]
@@ -38,7 +42,11 @@ impl Automation {
             rate: job["rate"].as_u64().filter(|rate| *rate > 0),
         }));
         jobs.sort_by(|one, other| one.name.cmp(&other.name));
-        Automation { statements, jobs }
+        Automation {
+            statements,
+            jobs,
+            expiring_indexes: Vec::new(),
+        }
     }
 }
 
@@ -59,6 +67,15 @@ impl fmt::Display for Automation {
                 Some(rate) => writeln!(formatter, "{name} runs every {rate} s")?,
                 None => writeln!(formatter, "{name} has no rate")?,
             }
+        }
+        if !self.expiring_indexes.is_empty() {
+            formatter.write_str(
+                "\nThese indexes are moved without their expiry. Drop them, and create them with that option:\n\n",
+            )?;
+        }
+        for index in &self.expiring_indexes {
+            let (name, after) = (literal(&index["name"]), literal(&index["options"]["expireAfter"]));
+            writeln!(formatter, "{name} has expireAfter: {after}")?;
         }
         Ok(())
     }
@@ -142,6 +159,15 @@ mod tests {
         ] {
             assert_eq!(literal(&value), expected);
         }
+    }
+
+    #[test]
+    fn an_index_that_loses_its_expiry_is_named() {
+        let automation = Automation {
+            expiring_indexes: vec![json!({"name": "sessions", "options": {"expireAfter": "PT1H"}})],
+            ..Automation::new("shop", Vec::new(), &[])
+        };
+        assert!(automation.to_string().ends_with("'sessions' has expireAfter: 'PT1H'\n"));
     }
 
     #[test]

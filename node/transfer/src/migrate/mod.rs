@@ -182,7 +182,14 @@ impl Migration {
         let triggers = self.neo4j.listing_of_apoc("triggers", automation::TRIGGERS).await?;
         let jobs = self.neo4j.listing_of_apoc("jobs", automation::JOBS).await?;
         let database = self.target.database_name().await?;
-        Ok(Automation::new(&database, triggers, &jobs))
+        let expiring_indexes = self
+            .neo4j
+            .listing_of_apoc("indexes", automation::EXPIRING_INDEXES)
+            .await?;
+        Ok(Automation {
+            expiring_indexes,
+            ..Automation::new(&database, triggers, &jobs)
+        })
     }
 
     async fn dry_run(&mut self) -> Result<Summary, CliError> {

@@ -11,6 +11,7 @@ pub mod findings;
 pub mod fitness;
 mod founding;
 mod growth;
+pub mod history;
 pub mod identity;
 pub mod in_sync;
 mod leadership_transfer;
@@ -51,9 +52,9 @@ use crate::member::copies::marks::{Marks, MarksError};
 use crate::member::copies::{Gate, Hearing};
 use crate::member::directory::{Directory, DirectoryError};
 use crate::member::fitness::Fitness;
+use crate::member::history::History;
 use crate::member::identity::{Assignment, Identity, IdentityError};
 use crate::member::runtime::{MemberRuntime, StartError};
-use crate::metrics::History;
 
 /// What a removed member answers to everything.
 const REMOVED: &str =

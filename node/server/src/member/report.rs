@@ -7,9 +7,9 @@ use kotoba_proto::v1::{MemberState, MemberStatus, MoveStatus, PartitionStatus, R
 use kotoba_state::ids::MemberId;
 use kotoba_state::meta::Catalogue;
 
+use super::history::Sample;
 use super::{Process, addresses, findings, status};
 use crate::config::Config;
-use crate::metrics::Sample;
 
 /// Exports, projections and copies of databases hold snapshots as backups do, under names that begin with these.
 const OTHER_HOLDS: [&str; 3] = ["export ", "projection-", "(copies)"];

@@ -38,7 +38,7 @@ test("statements are shown while they run, and summed without their literals aft
   const sleeping = query("CALL apoc.util.sleep(6000) RETURN '<b>text</b>'");
   await shows(region(page, "Running"), /sleep\(6000\) RETURN '<b>text<\/b>'/);
   await Promise.all([sleeping, query("CALL apoc.util.sleep(1) RETURN 'other'")]);
-  await shows(region(page, "Statistics"), /CALL apoc\.util\.sleep\(\?\) RETURN \?\s+2\s/);
+  await shows(region(page, "Statistics"), /CALL apoc\.util\.sleep\(\?\) RETURN \?\s+neo4j\s+2\s/);
   await picture(page, "statements");
 });
 

@@ -15,8 +15,8 @@ const RUNNING = `SHOW TRANSACTIONS YIELD database, transactionId, username, stat
   WHERE NOT currentQuery STARTS WITH $own OR currentQueryElapsedTime.milliseconds >= ${OWN_LISTED_AFTER_MS}
   RETURN database, transactionId, username, status, currentQuery, currentQueryElapsedTime.milliseconds AS elapsedMs
   ORDER BY elapsedMs DESC LIMIT ${MAX_ROWS}`;
-const TOTALS = `CALL kotoba.statementStatistics()
-  YIELD statement, calls, totalMs, longestMs, rows, reads, retries, isComplete
+const TOTALS = `CALL kotoba.statementStatistics(false, true)
+  YIELD statement, database, calls, totalMs, longestMs, rows, reads, retries, isComplete
   WHERE NOT statement STARTS WITH $own
   RETURN * ORDER BY totalMs DESC LIMIT ${MAX_ROWS}`;
 
@@ -31,6 +31,8 @@ interface Transaction {
 
 interface Totals {
   statement: string;
+  /** A member of an earlier release does not name the database. */
+  database: string | null;
   calls: bigint;
   totalMs: number;
   longestMs: number;
@@ -90,6 +92,7 @@ function statementColumn<Row>(textOf: (row: Row) => string): Column<Row> {
 function Statistics({ totals, error }: { totals: Totals[]; error: string }) {
   const columns: Column<Totals>[] = [
     statementColumn((one) => one.statement),
+    { name: "Database", value: (one) => one.database ?? "" },
     { name: "Calls", value: (one) => one.calls },
     { name: "Total, ms", value: (one) => one.totalMs },
     { name: "Mean, ms", value: (one) => one.totalMs / Math.max(Number(one.calls), 1) },
@@ -100,9 +103,7 @@ function Statistics({ totals, error }: { totals: Totals[]; error: string }) {
   ];
   return (
     <section aria-label="Statistics" tabIndex={0}>
-      <h2>
-        Statistics <small>of all databases together</small>
-      </h2>
+      <h2>Statistics</h2>
       {totals.some((one) => !one.isComplete) && (
         <p class="warn">A member has not answered, so its calls are missing.</p>
       )}
@@ -140,7 +141,10 @@ export function StatementsView() {
         onInput={(event) => (filter.value = event.currentTarget.value)}
       />
       <Running running={running.value.filter((one) => matches(one.currentQuery, one.database, one.username))} />
-      <Statistics totals={totals.value.filter((one) => matches(one.statement))} error={error.value} />
+      <Statistics
+        totals={totals.value.filter((one) => matches(one.statement, one.database ?? ""))}
+        error={error.value}
+      />
     </main>
   );
 }

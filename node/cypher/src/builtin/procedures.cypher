@@ -299,8 +299,9 @@ CASE WHEN labels <= 20 THEN 1000 WHEN labels <= 1000 THEN 20000 / labels ELSE 20
 // READ kotoba.labelCounts() :: (label :: STRING, count :: INTEGER)
 // Returns the number of nodes for each label.
 
-// DBMS kotoba.statementStatistics(reset = false :: BOOLEAN) :: (statement :: STRING, calls :: INTEGER,
-//   totalMs :: FLOAT, longestMs :: FLOAT, rows :: INTEGER, reads :: INTEGER, retries :: INTEGER, isComplete :: BOOLEAN)
+// DBMS kotoba.statementStatistics(reset = false :: BOOLEAN, byDatabase = false :: BOOLEAN) :: (statement :: STRING,
+//   calls :: INTEGER, totalMs :: FLOAT, longestMs :: FLOAT, rows :: INTEGER, reads :: INTEGER, retries :: INTEGER,
+//   isComplete :: BOOLEAN, database :: STRING)
 // Returns the [statistics of statements](../transactions.md#statement-statistics), summed over all members. It needs the
 // role `admin`.
 

@@ -72,6 +72,7 @@ pub enum Request {
     /// The reply has the rows of `kotoba.statementStatistics`. With `resets`, the members then forget them.
     StatementStatistics {
         resets: bool,
+        by_database: bool,
     },
     /// Start a job on the member that holds the projections. The reply is [`Reply::Job`].
     StartJob(Box<Call>),

@@ -270,7 +270,7 @@ impl Session {
             }
             self.take_place_of_database(&plan)?;
             self.audit_statement(&plan, &without_literals, &rights)?;
-            let usage = self.gateway.statements.usage.open_call(without_literals.clone());
+            let usage = self.gateway.usage_of_call(without_literals.clone());
             let shown = match &plan.command {
                 Some(Command::Administration(command)) => command.shown_text().unwrap_or(&statement.text),
                 _ if may_have_credentials => &*without_literals,

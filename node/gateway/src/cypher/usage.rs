@@ -21,9 +21,18 @@ const MAX_TEXTS: usize = 1_000;
 /// A full table drops so many texts at once. New texts then have some time to add up before they are compared.
 const DROPPED_TEXTS: usize = 100;
 
-/// The totals of this member, by the texts without their literals.
+/// The totals of this member.
 #[derive(Clone, Default)]
-pub struct UsageTable(Arc<Mutex<BTreeMap<Arc<str>, Totals>>>);
+pub struct UsageTable(Arc<Mutex<BTreeMap<Subject, Totals>>>);
+
+/// The statements that share their totals.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Subject {
+    /// The text without its literals.
+    text: Arc<str>,
+    /// The name of the database. It is empty for a sum over all databases.
+    database: Arc<str>,
+}
 
 #[derive(Clone, Copy, Default)]
 struct Totals {
@@ -38,7 +47,7 @@ struct Totals {
 /// What one call of a statement has cost so far. It is added to the table when it is dropped.
 pub struct Usage {
     table: UsageTable,
-    text: Arc<str>,
+    subject: Subject,
     /// A fragment is not a call. Only its reads count.
     is_call: bool,
     micros: AtomicU64,
@@ -57,9 +66,10 @@ impl Totals {
         self.retries += other.retries;
     }
 
-    fn into_message(self, text: &str) -> StatementStatistics {
+    fn into_message(self, subject: &Subject) -> StatementStatistics {
         StatementStatistics {
-            text: text.to_owned(),
+            text: subject.text.to_string(),
+            database: subject.database.to_string(),
             calls: self.calls,
             total_micros: self.total_micros,
             longest_micros: self.longest_micros,
@@ -80,11 +90,15 @@ impl Totals {
         }
     }
 
-    fn into_row(self, text: String, is_complete: bool) -> Vec<Value> {
+    fn into_row(self, subject: &Subject, is_complete: bool) -> Vec<Value> {
         let count = |count: u64| Value::Integer(count.cast_signed());
         let milliseconds = |micros: u64| Value::Float(micros as f64 / 1_000.0);
+        let database = match &*subject.database {
+            "" => Value::Null,
+            name => name.into(),
+        };
         vec![
-            Value::String(text),
+            Value::String(subject.text.to_string()),
             count(self.calls),
             milliseconds(self.total_micros),
             milliseconds(self.longest_micros),
@@ -92,23 +106,16 @@ impl Totals {
             count(self.reads),
             count(self.retries),
             Value::Boolean(is_complete),
+            database,
         ]
     }
 }
 
 impl UsageTable {
-    pub fn open_call(&self, text: Arc<str>) -> Arc<Usage> {
-        self.open(text, true)
-    }
-
-    pub fn open_fragment(&self, text: Arc<str>) -> Arc<Usage> {
-        self.open(text, false)
-    }
-
-    fn open(&self, text: Arc<str>, is_call: bool) -> Arc<Usage> {
+    fn open(&self, database: Arc<str>, text: Arc<str>, is_call: bool) -> Arc<Usage> {
         Arc::new(Usage {
             table: self.clone(),
-            text,
+            subject: Subject { text, database },
             is_call,
             micros: AtomicU64::new(0),
             rows: AtomicU64::new(0),
@@ -117,19 +124,19 @@ impl UsageTable {
         })
     }
 
-    fn add(&self, text: &Arc<str>, totals: Totals) {
+    fn add(&self, subject: &Subject, totals: Totals) {
         let mut table = self.lock();
-        if let Some(known) = table.get_mut(text) {
+        if let Some(known) = table.get_mut(subject) {
             return known.add(totals);
         }
         if table.len() == MAX_TEXTS {
-            let mut by_time = Vec::from_iter(table.iter().map(|(text, totals)| (totals.total_micros, text.clone())));
+            let mut by_time = Vec::from_iter(table.iter().map(|(known, totals)| (totals.total_micros, known.clone())));
             by_time.select_nth_unstable(DROPPED_TEXTS);
-            for (_, text) in &by_time[..DROPPED_TEXTS] {
-                table.remove(text);
+            for (_, cheap) in &by_time[..DROPPED_TEXTS] {
+                table.remove(cheap);
             }
         }
-        table.insert(text.clone(), totals);
+        table.insert(subject.clone(), totals);
     }
 
     fn list(&self, resets: bool) -> Vec<StatementStatistics> {
@@ -140,11 +147,11 @@ impl UsageTable {
         };
         table
             .into_iter()
-            .map(|(text, totals)| totals.into_message(&text))
+            .map(|(subject, totals)| totals.into_message(&subject))
             .collect()
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<Arc<str>, Totals>> {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<Subject, Totals>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -177,31 +184,49 @@ impl Drop for Usage {
             reads: *self.reads.get_mut(),
             retries: self.starts.get_mut().saturating_sub(1),
         };
-        self.table.add(&self.text, totals);
+        self.table.add(&self.subject, totals);
     }
 }
 
 impl Gateway {
+    /// Begins to count a call of a statement in this database. The text has no literals.
+    pub(super) fn usage_of_call(&self, text: Arc<str>) -> Arc<Usage> {
+        self.statements.usage.open(self.name.clone(), text, true)
+    }
+
+    /// Begins to count the reads of a fragment that runs for another member.
+    pub(super) fn usage_of_fragment(&self, text: Arc<str>) -> Arc<Usage> {
+        self.statements.usage.open(self.name.clone(), text, false)
+    }
+
     /// Returns the statistics of this member's statements.
     pub fn statement_statistics(&self, resets: bool) -> Vec<StatementStatistics> {
         self.statements.usage.list(resets)
     }
 
     /// Returns the rows of `kotoba.statementStatistics`, the greatest total time first.
-    pub(super) async fn statement_statistics_of_cluster(&self, resets: bool) -> Vec<Vec<Value>> {
+    pub(super) async fn statement_statistics_of_cluster(&self, resets: bool, by_database: bool) -> Vec<Vec<Value>> {
         let members = Vec::from_iter(self.schemas.catalogue().current_members());
         let answers = join_all(members.into_iter().map(|member| self.statistics_of(member, resets))).await;
         let is_complete = answers.iter().all(Option::is_some);
-        let mut by_text = BTreeMap::<String, Totals>::new();
+        let mut by_subject = BTreeMap::<Subject, Totals>::new();
         for message in answers.into_iter().flatten().flatten() {
             let totals = Totals::of_message(&message);
-            by_text.entry(message.text).or_default().add(totals);
+            let subject = Subject {
+                text: message.text.into(),
+                database: if by_database {
+                    message.database.into()
+                } else {
+                    Arc::default()
+                },
+            };
+            by_subject.entry(subject).or_default().add(totals);
         }
-        let mut sums = Vec::from_iter(by_text);
+        let mut sums = Vec::from_iter(by_subject);
         sums.sort_by_key(|(_, totals)| Reverse(totals.total_micros));
         sums.truncate(MAX_TEXTS);
         sums.into_iter()
-            .map(|(text, totals)| totals.into_row(text, is_complete))
+            .map(|(subject, totals)| totals.into_row(&subject, is_complete))
             .collect()
     }
 
@@ -230,7 +255,10 @@ mod tests {
     #[test]
     fn a_stream_of_new_texts_neither_grows_the_table_nor_displaces_a_costly_text() {
         let table = UsageTable::default();
-        let call = |text: &str, micros| table.open_call(text.into()).add_time(Duration::from_micros(micros));
+        let call = |text: &str, micros| {
+            let usage = table.open("neo4j".into(), text.into(), true);
+            usage.add_time(Duration::from_micros(micros));
+        };
         call("costly", 100);
         call("costly", 300);
         (0..5 * MAX_TEXTS).for_each(|number| call(&number.to_string(), 10));

@@ -5,6 +5,8 @@ use kotoba_harness::cluster::Cluster;
 use kotoba_harness::comparison::query;
 use kotoba_harness::simulation::simulate;
 
+use crate::databases::{create, query_in, run_in};
+
 fn statistics_of(bolt: &mut Bolt, beginning: &str, returned: &str) -> String {
     let columns = "statement, calls, totalMs, longestMs, rows, reads, retries, isComplete";
     let call = format!("CALL kotoba.statementStatistics() YIELD {columns}");
@@ -53,5 +55,26 @@ fn a_statement_that_runs_again_after_a_conflict_counts_as_one_call_with_a_retry(
         assert_eq!(query(&mut second, "MATCH (other:Counter) SET other.n = 10"), "");
         first.ask(COMMIT, &[]).unwrap();
         assert_eq!(statistics_of(&mut second, "MATCH (c:", "calls, retries"), "1, 1");
+    });
+}
+
+#[test]
+fn each_database_has_its_own_rows_on_request() {
+    simulate(async {
+        let cluster = Cluster::of(3).await;
+        create(&cluster, "sales").await;
+        let mut clients = [1, 2, 3].map(|member| Bolt::connect(cluster.bolt(member)));
+        for (database, bolt) in ["sales", "sales", "neo4j"].into_iter().zip(&mut clients) {
+            run_in(bolt, database, &["CREATE (:Order)"]);
+        }
+        let mut rows = |arguments: &str| {
+            let statement = format!(
+                "CALL kotoba.statementStatistics({arguments}) YIELD statement, database, calls
+                WHERE statement = 'CREATE (:Order)' WITH database, calls ORDER BY database RETURN collect([database, calls])"
+            );
+            query_in(&mut clients[0], "neo4j", &statement)
+        };
+        assert_eq!(rows(""), "[[null, 3]]");
+        assert_eq!(rows("false, true"), "[['neo4j', 1], ['sales', 2]]");
     });
 }

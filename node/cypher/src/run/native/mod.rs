@@ -186,12 +186,9 @@ async fn status(call: &Invocation<'_>) -> Result<()> {
 
 async fn statement_statistics(call: &Invocation<'_>) -> Result<()> {
     let resets = matches!(call.arguments[0], Datum::Boolean(true));
-    for row in call
-        .context
-        .ask(Request::StatementStatistics { resets })
-        .await
-        .into_rows()
-    {
+    let by_database = matches!(call.arguments[1], Datum::Boolean(true));
+    let request = Request::StatementStatistics { resets, by_database };
+    for row in call.context.ask(request).await.into_rows() {
         call.give(row.into_iter().map(Datum::from).collect::<Vec<_>>()).await?;
     }
     Ok(())

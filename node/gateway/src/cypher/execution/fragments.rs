@@ -139,7 +139,7 @@ impl Gateway {
             lacked_memory: AtomicBool::new(false),
             is_unrepeatable: AtomicBool::new(false),
             was_short: Arc::default(),
-            usage: Some(self.statements.usage.open_fragment(without_literals(&job.text).into())),
+            usage: Some(self.usage_of_fragment(without_literals(&job.text).into())),
         });
         let inputs = Inputs {
             began: job.statement_began,

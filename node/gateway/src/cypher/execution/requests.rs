@@ -123,10 +123,10 @@ impl Attempt {
                     "the statistics of statements need the role admin",
                 ));
             }
-            Request::StatementStatistics { resets } => {
+            Request::StatementStatistics { resets, by_database } => {
                 // Another run would give other rows, and must not reset them again.
                 self.journal = None;
-                Reply::Rows(self.gateway.statement_statistics_of_cluster(resets).await)
+                Reply::Rows(self.gateway.statement_statistics_of_cluster(resets, by_database).await)
             }
             Request::Elapsed => Reply::Elapsed(now().saturating_sub(self.running().inputs.began)),
             Request::StartJob(call) => Box::pin(self.start_job(*call, &statement)).await?,

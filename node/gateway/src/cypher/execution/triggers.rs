@@ -160,12 +160,7 @@ impl Attempt {
             lacked_memory: AtomicBool::new(false),
             is_unrepeatable: AtomicBool::new(false),
             was_short: planned.compiled.was_short,
-            usage: Some(
-                self.gateway
-                    .statements
-                    .usage
-                    .open_call(planned.compiled.without_literals),
-            ),
+            usage: Some(self.gateway.usage_of_call(planned.compiled.without_literals)),
         };
         let (usage, began) = (statement.usage.clone(), Instant::now());
         self.is_replaying = true;

@@ -24,10 +24,10 @@ CALL apoc.meta.graph() YIELD nodes UNWIND nodes AS node RETURN labels(node), id(
 CALL apoc.meta.graph() YIELD relationships UNWIND relationships AS rel RETURN type(rel), id(rel) < 0, id(startNode(rel)) < 0, apoc.any.property(rel, 'type'), apoc.any.property(rel, 'count')
 
 // An option that would have no effect is refused.
-CREATE INDEX FOR (t:T) ON (t.a) OPTIONS {expireAfter: 'PT1S'}
-CREATE CONSTRAINT FOR (t:T) REQUIRE t.a IS UNIQUE OPTIONS {expireAfter: 'PT1S'}
-CREATE LOOKUP INDEX IF NOT EXISTS FOR (t) ON EACH labels(t) OPTIONS {expireAfter: 'PT1S'}
-CREATE INDEX FOR (t:T) ON (t.a) OPTIONS {indexConfig: {expireAfter: 'PT1S'}}
+CREATE INDEX FOR (t:T) ON (t.a) OPTIONS {retention: 1}
+CREATE CONSTRAINT FOR (t:T) REQUIRE t.a IS UNIQUE OPTIONS {retention: 1}
+CREATE LOOKUP INDEX IF NOT EXISTS FOR (t) ON EACH labels(t) OPTIONS {retention: 1}
+CREATE INDEX FOR (t:T) ON (t.a) OPTIONS {indexConfig: {retention: 1}}
 CREATE INDEX FOR (t:T) ON (t.a) OPTIONS {indexConfig: 1}
 CREATE INDEX FOR (t:T) ON (t.a) OPTIONS {indexProvider: 'text-2.0'}
 CREATE TEXT INDEX FOR (t:T) ON (t.a) OPTIONS {indexConfig: {a: 1}}

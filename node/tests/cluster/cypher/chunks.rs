@@ -229,9 +229,12 @@ fn a_long_statement_caches_the_list_of_a_hub_in_a_full_cache() {
         for statement in ["CREATE (:Hub)", create] {
             assert_eq!(query(&mut bolt, statement), "");
         }
-        let degree = "MATCH (hub:Hub) RETURN COUNT { (hub)<-[:FOLLOWS]-() }";
-        let fill_cache = "MATCH (fan:Fan) UNWIND range(1, 100) AS i WITH sum(size(fan.text) + i) AS sum";
-        assert_eq!(query(&mut bolt, &format!("{fill_cache} {degree}")), "6000");
-        assert_eq!(reads_of_step(&mut bolt, degree, "Degree"), 1);
+        // The same statement counts twice, because the scan of a later one could evict the list from so small a cache.
+        let statement = "MATCH (fan:Fan) UNWIND range(1, 100) AS i WITH sum(size(fan.text) + i) AS filled \
+            MATCH (hub:Hub) WITH hub, COUNT { (hub)<-[:FOLLOWS]-() } AS degree \
+            WITH collect(hub) AS hubs, sum(degree) AS first UNWIND hubs AS again \
+            RETURN first, COUNT { (again)<-[:FOLLOWS]-() }";
+        assert_eq!(reads_of_step(&mut bolt, statement, "Degree (again)"), 1);
+        assert_eq!(query(&mut bolt, statement), "6000, 6000");
     });
 }

@@ -101,10 +101,14 @@ fn functions_and_procedures(address: SocketAddr) -> BTreeSet<String> {
             let fields = fields.as_array().unwrap().iter();
             Vec::from_iter(fields.map(|field| field["name"].as_str().unwrap()))
         });
-        let call = format!("procedure {}({})", row[0].as_str().unwrap(), inputs.join(", "));
-        // A procedure may gain columns at its end, so each beginning of its columns is a fact.
-        for length in columns.len().min(1)..=columns.len() {
-            facts.insert(format!("{call} :: ({})", columns[..length].join(", ")));
+        // A procedure may gain columns and optional arguments at their ends, so each beginning that a caller can use is a fact.
+        let arguments = row[1].as_array().unwrap().iter();
+        let optional = arguments.rev().take_while(|field| field.get("default").is_some());
+        for given in inputs.len() - optional.count()..=inputs.len() {
+            let call = format!("procedure {}({})", row[0].as_str().unwrap(), inputs[..given].join(", "));
+            for length in columns.len().min(1)..=columns.len() {
+                facts.insert(format!("{call} :: ({})", columns[..length].join(", ")));
+            }
         }
     }
     facts

@@ -153,3 +153,25 @@ fn a_full_cache_takes_the_degrees_of_a_long_statement() {
         assert!(reads < 2_000, "{reads} reads show that no columns were used");
     });
 }
+
+#[test]
+fn a_slot_with_a_whole_batch_of_well_connected_nodes_has_their_degrees() {
+    run(async {
+        let cluster = Cluster::with(Pace::default(), 1, 1).await;
+        let mut bolt = Bolt::connect(cluster.bolt(1));
+        // The nodes of one statement share a slot, as those of a batch of `kotoba load` do.
+        let nodes = "UNWIND range(1, 1000) AS id CREATE (:N {id: id})";
+        let relationships = "MATCH (n:N) WITH collect(n) AS nodes UNWIND range(0, 39999) AS i \
+            WITH nodes[i % 1000] AS a, nodes[(i + 1) % 1000] AS b CALL (a, b) { CREATE (a)-[:T]->(b) } IN TRANSACTIONS";
+        for statement in [nodes, relationships] {
+            assert_eq!(query(&mut bolt, statement), "");
+        }
+        let degrees = "MATCH (a:N) RETURN sum(COUNT { (a)--() })";
+        for _ in 0..READS_UNTIL_CACHED {
+            assert_eq!(query(&mut bolt, degrees), "80000");
+        }
+        let reads = reads_of_step(&mut bolt, degrees, "Degree");
+        // Up to a quarter of the nodes come before the statement reads the columns, and each of those takes four reads.
+        assert!(reads < 1_000, "{reads} reads show that the columns lack many nodes");
+    });
+}

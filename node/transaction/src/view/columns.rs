@@ -20,16 +20,20 @@ use super::cached::CacheReader;
 const ID_BYTES: usize = size_of::<u64>();
 /// A column of a property is not built if that would load more keys. Its reader then loads them itself, and can pause meanwhile.
 const MAX_LOADED_KEYS: usize = 2_048;
-/// A column of degrees comes from at most so many pages of halves. It lacks the nodes after them.
-const MAX_PAGES_OF_HALVES: usize = 4;
+/// A column of degrees comes from a limited number of pages of halves, and lacks the nodes after them.
+///
+/// The limit grows with the nodes of the slot, because a load puts the nodes of a whole batch into one slot.
+const MIN_PAGES_OF_HALVES: usize = 4;
+const MAX_PAGES_OF_HALVES: usize = 64;
+const NODES_PER_PAGE_OF_HALVES: usize = 32;
 const PAGE_OF_HALVES: ScanLimits = ScanLimits {
     pairs: 4_096,
     bytes: 1 << 20,
 };
-/// The degrees of a slot may always evict other entries if they are at most this large. Those of all slots then take at most 32 MiB.
+/// The degrees of a slot may always evict other entries if they are at most this large. That is enough for a thousand nodes.
 ///
 /// They are much smaller than the lists that they replace. A scan takes only free room, so a full cache would never get them.
-const MAX_EVICTING_BYTES: usize = 4 << 10;
+const MAX_EVICTING_BYTES: usize = 16 << 10;
 
 /// The degrees that a scan of the halves of one slot has found. A node is given by its number.
 #[derive(Default)]
@@ -122,7 +126,8 @@ impl CacheReader {
     ) -> Option<ColumnBuilder> {
         let (prefix, _) = key::nodes_everywhere().in_slot(slot);
         let (nodes, _) = self.ids(view, &DatabaseId::of(source).stored(prefix))?;
-        let counted = self.count_halves(view, source, counts_loops, since)?;
+        let max_pages = (nodes.iter().len() / NODES_PER_PAGE_OF_HALVES).clamp(MIN_PAGES_OF_HALVES, MAX_PAGES_OF_HALVES);
+        let counted = self.count_halves(view, source, counts_loops, max_pages, since)?;
         let last_node = counted.last_node.unwrap_or(u64::MAX);
         let mut builder = ColumnBuilder::default();
         for node in nodes.iter().take_while(|node| node.number() <= last_node) {
@@ -139,12 +144,13 @@ impl CacheReader {
         view: &dyn View,
         source: &[u8],
         counts_loops: bool,
+        max_pages: usize,
         since: &mut Timestamp,
     ) -> Option<CountedHalves> {
         let mut counted = CountedHalves::default();
         let mut from = source.to_vec();
         let end = key::end_of(source);
-        for _ in 0..MAX_PAGES_OF_HALVES {
+        for _ in 0..max_pages {
             let page = self.load_between(view, &from, &end, PAGE_OF_HALVES, true)?;
             *since = page.since.max(*since);
             for (half, _) in &page.pairs {

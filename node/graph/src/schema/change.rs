@@ -16,14 +16,14 @@ const MAX_ENCODED_BYTES: usize = 2 << 20;
 const MAX_PROPERTIES: usize = 16;
 const MAX_LABELS: usize = 16;
 
-/// Why the schema stays as it is.
+/// Why the schema stays as it is. Programs recognize the first three refusals by their first words, which are Neo4j's.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Refusal {
-    #[error("an equivalent {} already exists: {name:?}; add IF NOT EXISTS to ignore this", if *is_constraint { "constraint" } else { "index" })]
+    #[error("An equivalent {} already exists: {name:?}; add IF NOT EXISTS to ignore this", if *is_constraint { "constraint" } else { "index" })]
     Equivalent { name: String, is_constraint: bool },
-    #[error("the same index or constraint already exists under the name {name:?}; add IF NOT EXISTS to ignore this")]
+    #[error("{} with this definition under the name {name:?}; add IF NOT EXISTS to ignore this", if *is_constraint { "Constraint already exists" } else { "There already exists an index" })]
     OtherName { name: String, is_constraint: bool },
-    #[error("another index or constraint is called {name:?} already")]
+    #[error("There already exists {} called '{name}'", if *is_constraint { "a constraint" } else { "an index" })]
     NameTaken { name: String, is_constraint: bool },
     #[error("there is no {} called {name:?}; add IF EXISTS to ignore this", if *is_constraint { "constraint" } else { "standalone index" })]
     Missing { name: String, is_constraint: bool },

@@ -59,7 +59,8 @@ part_programs() {
 # Verifying the recorded answers tests Neo4j, so it is repeated only if the cases or the versions of Neo4j have changed.
 part_oracle() {
   local verified=node/tests/oracle/verified.txt digest
-  digest=$(git ls-files -z node/tests/oracle/{cases,cases-2026,import,neo4j.sh} bench/peers/neo4j.sh | xargs -0 cat | git hash-object --stdin)
+  digest=$(git ls-files -z node/tests/oracle/{cases,cases-2026,import,neo4j.sh} node/cypher/src/builtin/neo4j.tsv bench/peers/neo4j.sh |
+    xargs -0 cat | git hash-object --stdin)
   if [[ $digest != "$(<"$verified")" ]]; then
     ignored_tests --nocapture cypher::oracle::a_running_neo4j_gives
     if [[ ! -s $KOTOBA_SKIPS ]]; then

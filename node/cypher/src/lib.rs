@@ -32,6 +32,7 @@ mod statistics;
 mod syntax;
 mod temporal;
 
+pub use builtin::Deprecation;
 pub use cell::{Cell, EdgeCell, NodeCell, PathCell};
 pub use changes::{ChangeReport, Changes, Claim, Counters, Taken};
 pub use command::{

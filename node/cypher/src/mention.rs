@@ -1,5 +1,7 @@
 //! Places in a statement about which its client may get a notification.
 
+use crate::builtin::Deprecation;
+
 /// A statement keeps at most so many.
 pub(crate) const MAX_MENTIONS: usize = 64;
 
@@ -17,6 +19,15 @@ pub enum Mentioned {
     RelationshipType,
     PropertyKey,
     CartesianProduct,
+    /// The statement calls a function or procedure that Neo4j has deprecated.
+    Deprecated(Deprecation),
+}
+
+impl Mentioned {
+    /// Returns whether this is a label, a relationship type or a property key.
+    pub fn is_name_in_graph(self) -> bool {
+        matches!(self, Self::Label | Self::RelationshipType | Self::PropertyKey)
+    }
 }
 
 /// The offset counts characters from 0. Lines and columns count from 1.
@@ -36,7 +47,7 @@ impl Mention {
                 .trim_end()
                 .ends_with([':', '|', '&', '!', '.', '`', '{', ','])
         };
-        let found = text.get(start..).filter(|_| self.what != Mentioned::CartesianProduct);
+        let found = text.get(start..).filter(|_| self.what.is_name_in_graph());
         let places = found.into_iter().flat_map(|rest| rest.match_indices(&self.name));
         let offset = places.map(|(at, _)| start + at).find(follows_a_sign).unwrap_or(start);
         let before = text.get(..offset).unwrap_or_default();

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use super::row_by_row::barrier;
 use super::scope::{Scope, Type, Variable};
 use super::{Binder, Purpose, update};
-use crate::builtin::{Builtin, Mode};
+use crate::builtin::{Builtin, Kind, Mode, not_found};
 use crate::datum::{Datum, Kinds};
-use crate::error::{Error, ErrorKind, Result, quoted};
+use crate::error::{Error, Result, quoted};
 use crate::plan::{Callee, Column, Expr, Operator, Source};
 use crate::procedure::Procedure;
 use crate::syntax::tree::{Call, LoadCsv, Name, Place, Query, Yields};
@@ -32,14 +32,16 @@ pub(super) enum Origin {
 
 impl<'a> Binder<'a> {
     /// A statement that is one call returns what that yields.
-    pub(super) fn standalone_call(&mut self, call: &'a Call) -> Result<Called> {
+    pub(super) fn standalone_call(&mut self, call: &'a Call, clause: Place) -> Result<Called> {
         let procedure = self.procedure(&call.procedure)?;
+        self.note_if_deprecated(Kind::Procedure, &call.procedure.text, clause);
         self.called(call, procedure)
     }
 
     /// Whether a query may end with it.
-    pub(super) fn call(&mut self, call: &'a Call, operators: &mut Vec<Operator>) -> Result<bool> {
+    pub(super) fn call(&mut self, call: &'a Call, clause: Place, operators: &mut Vec<Operator>) -> Result<bool> {
         let (procedure, at) = (self.procedure(&call.procedure)?, call.procedure.at.0);
+        self.note_if_deprecated(Kind::Procedure, &call.procedure.text, clause);
         let is_void = procedure.outputs.is_empty();
         if call.arguments.is_none() {
             return Err(Error::syntax(
@@ -101,9 +103,8 @@ impl<'a> Binder<'a> {
             outputs: builtin.output_names().map(str::to_owned).collect(),
             origin: Origin::Builtin(builtin),
         };
-        let message = || missing_procedure_message(&name.text);
         let found = given.or_else(|| Builtin::procedure(&name.text).map(builtin));
-        found.ok_or_else(|| ErrorKind::ProcedureNotFound.error(message()).at(name.at.0))
+        found.ok_or_else(|| not_found(Kind::Procedure, &name.text, name.at.0))
     }
 
     fn called(&mut self, call: &'a Call, procedure: Signature) -> Result<Called> {
@@ -273,16 +274,4 @@ impl<'a> Binder<'a> {
             call.procedure.at,
         )
     }
-}
-
-/// Returns the message for a procedure that does not exist. It names the replacement for those of APOC that read files.
-fn missing_procedure_message(name: &str) -> String {
-    let advice = match name.to_ascii_lowercase().as_str() {
-        "apoc.import.graphml" | "apoc.import.csv" | "apoc.import.json" => {
-            ": load the file with the command kotoba load"
-        }
-        "apoc.load.csv" => ": write LOAD CSV WITH HEADERS FROM 'file:///NAME' AS row",
-        _ => "",
-    };
-    format!("ProcedureNotFound: there is no procedure {}{advice}", quoted(name))
 }

@@ -6,9 +6,9 @@ use std::mem;
 use super::Binder;
 use super::expression::Typed;
 use super::scope::{Scope, Type, Variable};
-use crate::builtin::{Builtin, Mode};
+use crate::builtin::{Builtin, Kind, Mode, not_found};
 use crate::datum::{Datum, Kinds};
-use crate::error::{Error, Result, quoted};
+use crate::error::{Error, Result};
 use crate::function::{AS_INTEGER, Aggregation, Function, RecordPart};
 use crate::plan::{Aggregate, Column, Expr, Iteration};
 use crate::run::native_function;
@@ -22,6 +22,7 @@ impl<'a> Binder<'a> {
         arguments: &'a [tree::Expr],
         at: Place,
     ) -> Result<Typed> {
+        self.note_if_deprecated(Kind::Function, name, at);
         if let Some(aggregation) = Aggregation::named(name) {
             let (takes, _) = aggregation.signature();
             return self.aggregate(aggregation, is_distinct, at, |this| {
@@ -59,13 +60,7 @@ impl<'a> Binder<'a> {
             }
             ("exists", [subject]) => Ok((self.exists(subject)?, Type::of(Kinds::BOOLEAN))),
             _ => {
-                let unknown = || {
-                    Error::syntax(
-                        at.0,
-                        "UnknownFunction",
-                        format!("there is no function {}", quoted(name)),
-                    )
-                };
+                let unknown = || not_found(Kind::Function, name, at.0);
                 let Some(function) = Function::called(name, arguments.len()) else {
                     let has_code =
                         |builtin: &&Builtin| builtin.body.is_some() || native_function(builtin.name).is_some();

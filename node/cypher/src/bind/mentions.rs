@@ -1,7 +1,9 @@
-//! Notes the names that a statement looks for, and its cartesian products. Clients get notifications about them.
+//! Notes the names that a statement looks for, its cartesian products and its deprecated calls.
+//! Clients get notifications about them.
 
 use super::Binder;
 use super::pattern::Placed;
+use crate::builtin::{Deprecation, Kind};
 use crate::mention::{MAX_MENTIONS, Mention, Mentioned, Position};
 use crate::plan::{Analysis, Columns, QueryGraph};
 use crate::syntax::tree::{Labels, Place};
@@ -30,6 +32,15 @@ impl Binder<'_> {
             Labels::Wildcard => {}
             Labels::Not(inner) => self.mention_labels(what, inner, at),
             Labels::All(all) | Labels::Any(all) => all.iter().for_each(|inner| self.mention_labels(what, inner, at)),
+        }
+    }
+
+    pub(super) fn note_if_deprecated(&mut self, kind: Kind, name: &str, at: Place) {
+        if let Some(deprecation) = Deprecation::of(kind, name) {
+            // An older name of GDS finds an entry of another name.
+            let entry = kind.find(name).filter(|entry| entry.name.eq_ignore_ascii_case(name));
+            let name = entry.map_or(name, |entry| entry.name);
+            self.mention(Mentioned::Deprecated(deprecation), name, at);
         }
     }
 

@@ -148,11 +148,11 @@ fn of_query(
             if let [
                 Clause {
                     kind: ClauseKind::Call(call),
-                    ..
+                    at,
                 },
             ] = clauses.as_slice() =>
         {
-            binder.standalone_call(call)?
+            binder.standalone_call(call, *at)?
         }
         _ => {
             let (operators, outputs) = binder.query(query, Purpose::Statement)?;
@@ -433,7 +433,7 @@ impl<'a> Binder<'a> {
                 ..
             } => return self.subquery_call(query, imports, *is_optional, at, operators),
             ClauseKind::LoadCsv(load) => self.load_csv(load, operators)?,
-            ClauseKind::Call(call) => return self.call(call, operators),
+            ClauseKind::Call(call) => return self.call(call, at, operators),
             ClauseKind::Return(_) | ClauseKind::Finish => return Ok(true),
             _ => {
                 self.update(kind, at, operators)?;

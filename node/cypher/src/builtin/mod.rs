@@ -5,11 +5,15 @@
 
 mod entry;
 mod gds;
+mod missing;
+mod neo4j;
 
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::LazyLock;
 
+pub use self::missing::not_found;
+pub use self::neo4j::Deprecation;
 use crate::datum::Kinds;
 
 const FILES: &[&str] = &[
@@ -23,6 +27,7 @@ const FILES: &[&str] = &[
     include_str!("../run/apoc/cypher.cypher"),
     include_str!("../run/apoc/date.cypher"),
     include_str!("../run/apoc/export.cypher"),
+    include_str!("../run/apoc/graph.cypher"),
     include_str!("../run/apoc/json.cypher"),
     include_str!("../run/apoc/map.cypher"),
     include_str!("../run/apoc/meta.cypher"),
@@ -35,6 +40,7 @@ const FILES: &[&str] = &[
     include_str!("../run/apoc/text.cypher"),
     include_str!("../run/apoc/ttl.cypher"),
     include_str!("../run/apoc/util.cypher"),
+    include_str!("../run/gds/models.cypher"),
     include_str!("../run/gds/older.cypher"),
     include_str!("../run/gds/projections.cypher"),
     include_str!("../run/gds/utilities.cypher"),
@@ -76,6 +82,29 @@ pub enum Mode {
     Read,
     Write,
     Schema,
+}
+
+/// Functions and procedures have separate names, so one name can stand for both.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Kind {
+    Function,
+    Procedure,
+}
+
+impl Kind {
+    pub fn name(self) -> &'static str {
+        match self {
+            Kind::Function => "function",
+            Kind::Procedure => "procedure",
+        }
+    }
+
+    pub(crate) fn find(self, name: &str) -> Option<&'static Builtin> {
+        match self {
+            Kind::Function => Builtin::function(name),
+            Kind::Procedure => Builtin::procedure(name),
+        }
+    }
 }
 
 /// Both maps have the names in lower case.
@@ -211,19 +240,10 @@ mod tests {
     }
 
     #[test]
-    fn every_function_of_neo4j_is_offered_or_named_as_missing() {
-        let read = |path: &str| std::fs::read_to_string(format!("{ORACLE}/{path}")).unwrap();
-        let recording = read("cases-2026/function-names.answers");
-        let names = Vec::from_iter(recording.lines().filter_map(|line| line.strip_prefix("    row: ")));
-        assert!(names.len() > 150, "{names:?}");
-        let manual = read("../../../docs/from-neo4j.md");
-        let (_, missing) = manual.split_once("## What is missing").unwrap();
-        for name in names.into_iter().map(|name| name.trim_matches('"')) {
-            assert!(
-                Builtin::function(name).is_some() || missing.contains(&format!("`{name}`")),
-                "{name}"
-            );
-        }
+    fn an_algorithm_has_an_estimate_if_gds_or_a_release_has_one() {
+        assert!(Builtin::procedure("gds.pageRank.stream.estimate").is_some());
+        assert!(Builtin::procedure("gds.closeness.stream.estimate").is_some());
+        assert!(Builtin::procedure("gds.triangles.estimate").is_none());
     }
 
     #[test]

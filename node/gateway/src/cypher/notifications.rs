@@ -1,5 +1,5 @@
-//! Tells clients of labels, types and property keys that the graph does not have, of cartesian products, and of schema
-//! commands without an effect.
+//! Tells clients of labels, types and property keys that the graph does not have, of cartesian products, of deprecated
+//! calls, and of schema commands without an effect.
 //!
 //! A member remembers the names that it has seen. If a statement that only reads mentions another name, the member
 //! lists the names of the graph again. It warns only after such a fresh listing, and spends little time on listings. So
@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::future::join_all;
-use kotoba_cypher::{Cell, Command, Counters, Effect, Mention, Mentioned, Plan, Position};
+use kotoba_cypher::{Cell, Command, Counters, Deprecation, Effect, Mention, Mentioned, Plan, Position};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::value::Value;
 use tokio::time::{Instant, timeout};
@@ -40,9 +40,21 @@ pub struct Notification {
     pub severity: &'static str,
     pub category: &'static str,
     pub position: Option<Position>,
+    /// The words of the GQL status, if they are not those of the description.
+    status_text: Option<String>,
 }
 
 impl Notification {
+    /// Returns the description of the GQL status, which begins with the status's class.
+    pub fn status_description(&self) -> String {
+        let class = match &self.gql_status[..2] {
+            "00" => "note",
+            "01" => "warn",
+            _ => "info",
+        };
+        format!("{class}: {}", self.status_text.as_ref().unwrap_or(&self.description))
+    }
+
     /// Returns a notification if `IF EXISTS` or `IF NOT EXISTS` has kept a command from changing anything.
     pub(super) fn of_command(command: &Command, counters: Counters) -> Option<Self> {
         let (code, gql_status, reason) = match command {
@@ -66,6 +78,7 @@ impl Notification {
             severity: "INFORMATION",
             category: "SCHEMA",
             position: None,
+            status_text: None,
         })
     }
 }
@@ -136,24 +149,26 @@ impl Gateway {
         plan: &Plan,
         has_written: bool,
     ) -> Vec<Notification> {
-        let is_product = |mention: &&Mention| mention.what == Mentioned::CartesianProduct;
-        if has_written || plan.effect != Effect::Reads {
-            return plan.mentions.iter().filter(is_product).map(notification).collect();
-        }
-        let kinds = BTreeSet::from_iter(self.names.unknown(plan).iter().map(|mention| mention.what));
-        if kinds.is_empty() {
+        let language = plan.language.unwrap_or(self.query_limits.default_language);
+        let unknown = self.names.unknown(plan);
+        if unknown.is_empty() {
             return Vec::new();
         }
+        let sees_only_committed = !has_written && plan.effect == Effect::Reads;
+        let kinds = unknown.iter().map(|mention| mention.what);
+        let kinds = BTreeSet::from_iter(kinds.filter(|what| sees_only_committed && what.is_name_in_graph()));
         let listings = kinds.into_iter().map(async |what| {
             let is_complete = self.renew_names(client, what, plan.is_described()).await;
             is_complete.then_some(what)
         });
         let listed = BTreeSet::from_iter(Box::pin(join_all(listings)).await.into_iter().flatten());
+        let holds = |mention: &&Mention| match mention.what {
+            Mentioned::Label | Mentioned::RelationshipType | Mentioned::PropertyKey => listed.contains(&mention.what),
+            Mentioned::CartesianProduct => true,
+            Mentioned::Deprecated(deprecation) => deprecation.holds_in(language),
+        };
         let unknown = self.names.unknown(plan).into_iter();
-        unknown
-            .filter(|mention| listed.contains(&mention.what))
-            .map(notification)
-            .collect()
+        unknown.filter(holds).map(notification).collect()
     }
 
     /// Returns whether the known names of this kind are complete now.
@@ -162,7 +177,7 @@ impl Gateway {
             Mentioned::Label => "CALL db.labels()",
             Mentioned::RelationshipType => "CALL db.relationshipTypes()",
             Mentioned::PropertyKey => "CALL db.propertyKeys()",
-            Mentioned::CartesianProduct => return true,
+            Mentioned::CartesianProduct | Mentioned::Deprecated(_) => return true,
         };
         if self.names.is_full(what) {
             return false;
@@ -206,10 +221,11 @@ fn notification(mention: &Mention) -> Notification {
 }
 
 impl Notification {
-    /// Returns the warning about a name that the graph does not have, or about the variables of a cartesian product.
-    pub(super) fn about(what: Mentioned, name: &str) -> Self {
-        let name = shortened(name);
+    /// Returns the warning about a name that the graph does not have, the variables of a cartesian product, or a call.
+    pub(super) fn about(what: Mentioned, whole_name: &str) -> Self {
+        let name = shortened(whole_name);
         let (code, gql_status, title, description) = match what {
+            Mentioned::Deprecated(deprecation) => return Self::of_deprecation(deprecation, whole_name),
             Mentioned::Label => (
                 "Neo.ClientNotification.Statement.UnknownLabelWarning",
                 "01N50",
@@ -240,9 +256,10 @@ impl Notification {
                 ),
             ),
         };
-        let (severity, category) = match what {
-            Mentioned::CartesianProduct => ("INFORMATION", "PERFORMANCE"),
-            Mentioned::Label | Mentioned::RelationshipType | Mentioned::PropertyKey => ("WARNING", "UNRECOGNIZED"),
+        let (severity, category) = if what.is_name_in_graph() {
+            ("WARNING", "UNRECOGNIZED")
+        } else {
+            ("INFORMATION", "PERFORMANCE")
         };
         Notification {
             code,
@@ -252,6 +269,34 @@ impl Notification {
             severity,
             category,
             position: None,
+            status_text: None,
+        }
+    }
+
+    /// Returns the warning about a deprecated call. Programs filter these warnings by their words, which are Neo4j's.
+    fn of_deprecation(deprecation: Deprecation, name: &str) -> Self {
+        let kind = deprecation.kind.name();
+        let (gql_status, description, status_text) = match deprecation.replacement {
+            Some(replacement) => (
+                "01N01",
+                format!("The query used a deprecated {kind}. ('{name}' has been replaced by '{replacement}')"),
+                format!("feature deprecated with replacement. {name} is deprecated. It is replaced by {replacement}."),
+            ),
+            None => (
+                "01N02",
+                format!("The query used a deprecated {kind}: `{name}`."),
+                format!("feature deprecated without replacement. {name} is deprecated."),
+            ),
+        };
+        Notification {
+            code: "Neo.ClientNotification.Statement.FeatureDeprecationWarning",
+            gql_status,
+            title: "Neo4j has deprecated this feature.",
+            description,
+            severity: "WARNING",
+            category: "DEPRECATION",
+            position: None,
+            status_text: Some(status_text),
         }
     }
 }

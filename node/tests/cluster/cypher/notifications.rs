@@ -1,4 +1,4 @@
-//! Warnings about unknown names and cartesian products, and the settings by which a driver switches them off.
+//! Warnings about unknown names, cartesian products and deprecated calls, and the settings by which a driver switches them off.
 
 use kotoba_graph::value::Value;
 use kotoba_harness::bolt::{Bolt, PULL, RUN, map};
@@ -59,6 +59,14 @@ fn a_driver_chooses_notifications_by_severity_and_category() {
         ] {
             let statement = "EXPLAIN MATCH (a:Absent), (b) RETURN a, b";
             assert_eq!(notifications(&mut bolt, statement, settings), expected);
+        }
+        for (settings, expected) in [
+            (least("OFF"), ""),
+            (least("WARNING"), "FeatureDeprecationWarning"),
+            (hidden("UNRECOGNIZED"), "FeatureDeprecationWarning"),
+            (hidden("DEPRECATION"), ""),
+        ] {
+            assert_eq!(notifications(&mut bolt, "MATCH (n) RETURN id(n)", settings), expected);
         }
     });
 }

@@ -58,9 +58,11 @@ fn triggers_and_jobs_on_three_members_give_the_recorded_answers_of_apoc() {
 fn a_running_neo4j_gives_the_recorded_answers() {
     let directory = tempfile::tempdir().unwrap();
     if let Some(neo4j) = Neo4j::start_as_oracle(&directory.path().join("neo4j-5")) {
+        verify_names(neo4j.bolt);
         oracle("verify", neo4j.bolt, None);
     }
     if let Some(neo4j) = Neo4j::start(VERSION_OF_2026, &directory.path().join("neo4j-2026")) {
+        verify_names(neo4j.bolt);
         oracle("verify", neo4j.bolt, Some(Path::new(CASES_OF_2026)));
     }
 }
@@ -138,6 +140,19 @@ fn oracle(command: &str, bolt: SocketAddr, cases: Option<&Path>) {
     match status.code() {
         Some(SKIPPED) => kotoba_testing::missing("the Python driver could not be installed"),
         code => assert_eq!(code, Some(0), "the oracle's command `{command}` failed"),
+    }
+}
+
+/// Compares the functions and procedures that a Neo4j lists with the recording that the binary includes.
+fn verify_names(bolt: SocketAddr) {
+    let tests = concat!(env!("CARGO_MANIFEST_DIR"), "/tests");
+    let status = Command::new(format!("{tests}/drivers/run.sh"))
+        .args(["script", &format!("{tests}/oracle/names.py"), "verify"])
+        .arg(bolt.to_string())
+        .status();
+    match status.unwrap().code() {
+        Some(SKIPPED) => kotoba_testing::missing("the Python driver could not be installed"),
+        code => assert_eq!(code, Some(0), "Neo4j does not list the recorded names"),
     }
 }
 

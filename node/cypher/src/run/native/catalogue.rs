@@ -1,6 +1,6 @@
 //! The rows of SHOW PROCEDURES and SHOW FUNCTIONS, with the columns of Neo4j.
 
-use crate::builtin::{Builtin, Field, Mode};
+use crate::builtin::{Builtin, Deprecation, Field, Kind, Mode};
 use crate::datum::{Datum, Map};
 use crate::error::Result;
 use crate::run::procedure::Invocation;
@@ -9,6 +9,7 @@ const NO: Datum = Datum::Boolean(false);
 
 pub async fn procedures(call: &Invocation<'_>) -> Result<()> {
     for procedure in Builtin::procedures() {
+        let [is_deprecated, replacement] = deprecation(call, Kind::Procedure, procedure);
         let row = [
             procedure.name.into(),
             procedure.signature.as_str().into(),
@@ -20,9 +21,9 @@ pub async fn procedures(call: &Invocation<'_>) -> Result<()> {
             Datum::Boolean(procedure.name == "kotoba.users"),
             Datum::Null,
             Datum::Null,
-            NO,
-            Datum::Null,
-            Datum::map_of([("deprecated", NO)]),
+            is_deprecated.clone(),
+            replacement,
+            Datum::map_of([("deprecated", is_deprecated)]),
             procedure.category.into(),
         ];
         call.give(row).await?;
@@ -32,6 +33,7 @@ pub async fn procedures(call: &Invocation<'_>) -> Result<()> {
 
 pub async fn functions(call: &Invocation<'_>) -> Result<()> {
     for function in Builtin::functions() {
+        let [is_deprecated, replacement] = deprecation(call, Kind::Function, function);
         let row = [
             function.name.into(),
             function.category.into(),
@@ -43,12 +45,21 @@ pub async fn functions(call: &Invocation<'_>) -> Result<()> {
             Datum::Boolean(function.mode == Mode::Aggregate),
             Datum::Null,
             Datum::Null,
-            NO,
-            Datum::Null,
+            is_deprecated,
+            replacement,
         ];
         call.give(row).await?;
     }
     Ok(())
+}
+
+/// Returns the columns `isDeprecated` and `deprecatedBy`.
+fn deprecation(call: &Invocation<'_>, kind: Kind, entry: &Builtin) -> [Datum; 2] {
+    let language = call.context.ambient.language;
+    match Deprecation::of(kind, entry.name).filter(|deprecation| deprecation.holds_in(language)) {
+        Some(Deprecation { replacement, .. }) => [Datum::Boolean(true), replacement.map_or(Datum::Null, Datum::from)],
+        None => [NO, Datum::Null],
+    }
 }
 
 fn described(fields: &[Field]) -> Datum {

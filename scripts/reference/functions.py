@@ -12,7 +12,7 @@ INTRODUCTION = """
 This page lists all functions and procedures that a [Cypher](../cypher.md) statement can call. `SHOW FUNCTIONS` and
 `SHOW PROCEDURES` list them in a running cluster. Names are not case-sensitive. [APOC](../apoc.md) explains the
 entries whose names begin with `apoc`, and [Graph algorithms](../algorithms.md) those that begin with `gds`. The procedures
-that estimate the memory of an algorithm are left out here.
+that estimate the memory of an algorithm are left out here. [Another page](missing.md) lists what Neo4j has and KotobaDB lacks.
 """
 
 FUNCTIONS = """

@@ -8,6 +8,7 @@ import commands
 import functions
 import member
 import metrics
+import missing
 import resources
 from page import output_of
 
@@ -20,6 +21,7 @@ def main(built: Path, folder: Path) -> None:
     }
     with member.running(built / "kotoba") as running:
         pages["functions.md"] = functions.render(running)
+        pages["missing.md"] = missing.render(running)
         if sys.platform == "linux":
             pages["metrics.md"] = metrics.render(running, operator["metrics"])
         else:

@@ -24,6 +24,10 @@ POLL_S = 0.05
 class QueryError(Exception):
     """The member refused a statement."""
 
+    def __init__(self, statement: str, message: str) -> None:
+        super().__init__(f"{statement}: {message}")
+        self.message = message
+
 
 @dataclass
 class Member:
@@ -33,7 +37,7 @@ class Member:
         """Returns the rows of a statement whose columns are strings."""
         answer = json.loads(self.request("POST", "/db/neo4j/query/v2", json.dumps({"statement": statement})))
         if "errors" in answer:
-            raise QueryError(f"{statement}: {answer['errors']}")
+            raise QueryError(statement, answer["errors"][0]["message"])
         rows: list[list[str]] = answer["data"]["values"]
         return rows
 

@@ -7,13 +7,17 @@ use kotoba_state::meta::LEVEL_OF_CYPHER_25;
 const OLDER: &str = "5.26.0";
 const NEWER: &str = "2026.08.0";
 
-/// The user agents of programs that fail if `dbms.components()` returns a second row, or a version that begins with a year.
-const AGENTS_OF_NEO4J_5: [&str; 5] = [
+/// The user agents of programs that need the answer that Neo4j 5 gives to `dbms.components()`.
+const AGENTS_OF_NEO4J_5: [&str; 7] = [
+    // These fail on a second row, or on a version that begins with a year.
     "neo4j-browser/v4.",
     "neo4j-browser/v5.",
     "liquibase-neo4j/4.",
     "neo4j-spark-connector/4.",
     "neo4j-spark-connector/5.",
+    // For later versions, the sink connector for Kafka finds every node by a dynamic label, which uses no index here.
+    "kafka-sink/",
+    "confluent-cloud-sink/",
 ];
 
 pub fn needs_neo4j_5(user_agent: &str) -> bool {

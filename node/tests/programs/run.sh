@@ -14,7 +14,7 @@ all=(
   mcp-neo4j-cypher spring-data-neo4j neo4j-migrations jdbc graphql cognee neomodel cypher-shell bolt-4 cartography
   graphiti llama-index langchain-neo4j neo4j-graphrag mem0 mcp-neo4j-memory lightrag java-cdc
   neo4j-browser spark neo4j-ogm liquibase langchain-js neogma neode haystack spring-ai
-  graphdatascience-1 graphdatascience-2 graphframes
+  graphdatascience-1 graphdatascience-2 graphframes kafka
 )
 cache=${KOTOBA_CACHE:-$HOME/.cache/kotoba}/programs
 start_timeout_s=60
@@ -64,7 +64,7 @@ check() (
   local source=$here/$1 folder=$cache/$1 limit=(timeout --foreground --verbose "$check_timeout_s")
   mkdir "$work/$1" && cd "$work/$1" || exit
   export CLASSPATH="$folder/lib/*:$source:." NODE_PATH=$folder/node_modules:$here/steps
-  export PYTHONPATH=$here/steps PATH=$folder/venv/bin:$PATH PROGRAM_FOLDER=$folder KOTOBA=$target
+  export PYTHONPATH=$here/steps PATH=$folder/venv/bin:$PATH PROGRAM_FOLDER=$folder KOTOBA=$target MANUAL=$here/../../../docs
   [[ ! -e $source/java.options ]] || export JDK_JAVA_OPTIONS=@$source/java.options
   if [[ -e $source/check.py ]]; then
     "${limit[@]}" python3 -u "$source/check.py" "$2"
@@ -86,6 +86,8 @@ start_cluster() {
   # The check of Neo4j Browser serves its pages from this origin.
   [[ $program != neo4j-browser ]] || options+=(--allowed-origins "http://$host:8080")
   address=$host:7687
+  # The check of Kafka starts the members itself, because it kills them.
+  [[ $program != kafka ]] || return 0
   "$target" dev "${options[@]}" >"$work/server.log" 2>&1 &
   server=$!
   until "$target" --cluster "$host:7700" --timeout-s 2 query 'RETURN 1' >/dev/null 2>&1; do

@@ -6,14 +6,18 @@ import static programs.Steps.step;
 
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.neo4j.driver.AuthToken;
+import org.neo4j.driver.AuthTokens;
 import org.neo4j.driver.Config;
 import org.neo4j.driver.Driver;
 import org.neo4j.driver.GraphDatabase;
 import org.neo4j.driver.Logging;
 import org.neo4j.driver.Record;
+import org.neo4j.driver.SessionConfig;
 import org.neo4j.driver.TransactionConfig;
 import org.neo4j.driver.exceptions.ClientException;
 import org.neo4j.driver.reactivestreams.ReactiveResult;
@@ -27,14 +31,21 @@ public class Check {
     static Driver driver;
 
     public static void main(String[] arguments) {
-        driver = GraphDatabase.driver("neo4j://" + arguments[0], Config.builder().withLogging(Logging.none()).build());
+        driver = connect(arguments[0], AuthTokens.none());
         step("batches that end inside a transaction", Check::batches);
         step("the types of an event", Check::types);
         step("a position of nobody", () -> same(
                 raises(ClientException.class, () -> poll("nonsense", List.of())).code(),
                 "Neo.ClientError.ChangeDataCapture.InvalidIdentifier"));
         step("time travel", Check::past);
+        step("the position after an empty batch", Check::idlePosition);
+        step("selectors by metadata", Check::metadata);
+        step("selectors by user", () -> users(arguments[0]));
         Steps.exit();
+    }
+
+    static Driver connect(String address, AuthToken login) {
+        return GraphDatabase.driver("neo4j://" + address, login, Config.builder().withLogging(Logging.none()).build());
     }
 
     static String current() {
@@ -90,5 +101,59 @@ public class Check {
             var then = TransactionConfig.builder().withMetadata(before).build();
             same(session.run("MATCH (n:Mistake) RETURN count(n)", then).single().get(0).asInt(), 1);
         }
+    }
+
+    static void idlePosition() {
+        String from = current();
+        driver.executableQuery("CREATE ()").execute();
+        String last = current();
+        same(last.equals(from), false);
+        same(poll(from, List.of(Map.of("select", "e", "changesTo", List.of("missing")))), List.of());
+        same(current(), last);
+    }
+
+    static void metadata() {
+        String from = current();
+        Map<String, Object> nested = Map.of("app", "sink", "details", Map.of("topic", "orders"));
+        try (var session = driver.session()) {
+            session.run("CREATE (:Plain)").consume();
+            session.run("CREATE (:Shop)", TransactionConfig.builder().withMetadata(Map.of("app", "shop")).build()).consume();
+            session.run("CREATE (:Sink)", TransactionConfig.builder().withMetadata(nested).build()).consume();
+        }
+        var found = poll(from, List.of()).stream().map(change -> change.get("metadata").get("txMetadata").asObject()).toList();
+        same(found, List.of(Map.of(), Map.of("app", "shop"), nested));
+        same(selectedLabels(from, Map.of("txMetadata", Map.of("app", "sink"))), List.of("Sink"));
+        same(selectedLabels(from, Map.of("txMetadata", Map.of("app", "shop", "version", 2))), List.of());
+        same(selectedLabels(from, Map.of("txMetadata", Map.of())), List.of("Plain", "Shop", "Sink"));
+    }
+
+    /** This step comes last, because it makes the cluster require a login. */
+    static void users(String address) throws Exception {
+        for (String user : List.of("ada", "bob")) {
+            driver.executableQuery("CREATE USER " + user + " SET PASSWORD 'correct horse' CHANGE NOT REQUIRED").execute();
+        }
+        driver.executableQuery("GRANT ROLE admin TO ada").execute();
+        String cluster = address.replace(":7687", ":7700");
+        var closing = new ProcessBuilder(System.getenv("KOTOBA"), "access", "--anonymous", "none", "--cluster", cluster, "--user", "ada");
+        closing.environment().put("KOTOBA_PASSWORD", "correct horse");
+        same(closing.inheritIO().start().waitFor(), 0);
+
+        driver = connect(address, AuthTokens.basic("ada", "correct horse"));
+        String from = current();
+        driver.executableQuery("CREATE (:Ada)").execute();
+        try (var session = driver.session(SessionConfig.builder().withImpersonatedUser("bob").build())) {
+            session.run("CREATE (:AdaAsBob)").consume();
+        }
+        connect(address, AuthTokens.basic("bob", "correct horse")).executableQuery("CREATE (:Bob)").execute();
+        same(selectedLabels(from, Map.of("authenticatedUser", "ada")), List.of("Ada", "AdaAsBob"));
+        same(selectedLabels(from, Map.of("executingUser", "bob")), List.of("AdaAsBob", "Bob"));
+        same(selectedLabels(from, Map.of("authenticatedUser", "ada", "executingUser", "bob")), List.of("AdaAsBob"));
+    }
+
+    /** Returns the label of each node whose change matches a selector with these fields. */
+    static List<String> selectedLabels(String from, Map<String, Object> fields) {
+        var selector = new HashMap<>(fields);
+        selector.put("select", "e");
+        return poll(from, List.of(selector)).stream().map(change -> change.get("event").get("labels").get(0).asString()).toList();
     }
 }

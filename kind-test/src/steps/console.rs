@@ -86,7 +86,8 @@ async fn request(address: &str, line: &str, body: &str) -> Result<String> {
     let exchange = async {
         let (mut stream, mut answer, length) = (TcpStream::connect(address).await?, String::new(), body.len());
         let headers = format!(
-            "host: {address}\r\norigin: http://{address}\r\nconnection: close\r\ncontent-type: application/json"
+            "host: {address}\r\norigin: http://{address}\r\nconnection: close\r\ncontent-type: application/json\r\n\
+             accept: text/html, */*"
         );
         stream
             .write_all(format!("{line} HTTP/1.1\r\n{headers}\r\ncontent-length: {length}\r\n\r\n{body}").as_bytes())

@@ -96,6 +96,11 @@ impl Version {
         self >= Version(5, 8)
     }
 
+    /// The answer to LOGON then has the server's own address.
+    pub fn advertises_address(self) -> bool {
+        self >= Version(5, 8)
+    }
+
     pub fn dialect(self) -> Dialect {
         Dialect {
             has_element_ids: self.0 >= 5,

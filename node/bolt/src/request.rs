@@ -1,7 +1,7 @@
 //! The messages of a client.
 
 use std::collections::BTreeMap;
-use std::mem::take;
+use std::mem::{replace, take};
 
 use kotoba_graph::value::Value;
 
@@ -38,6 +38,7 @@ pub enum Request {
     },
     Route {
         context: Metadata,
+        /// This also has the bookmarks, as the extra fields of BEGIN do.
         extra: Metadata,
     },
     Telemetry,
@@ -61,33 +62,41 @@ impl Request {
             (0x11, [Map(extra)]) => Request::Begin(take(extra)),
             (COMMIT, []) => Request::Commit,
             (0x13, []) => Request::Rollback,
-            (0x2f | 0x3f, [Map(extra)]) => {
-                if !matches!(extra.get("n"), None | Some(Value::Integer(-1 | 1..))) {
-                    return Err(Malformed::RowCount);
-                }
-                // -1 stands for none.
-                let number = |key: &str| match extra.get(key) {
-                    Some(Value::Integer(number)) => u64::try_from(*number).ok(),
-                    _ => None,
-                };
-                Request::Fetch {
-                    rows: number("n"),
-                    result: number("qid"),
-                    discards: tag == 0x2f,
-                }
-            }
-            (0x66, [Map(context), _, extra]) => Request::Route {
-                context: take(context),
-                extra: match extra {
+            (0x2f | 0x3f, [Map(extra)]) => Self::fetch(take(extra), tag == 0x2f)?,
+            (0x66, [Map(context), bookmarks, extra]) => {
+                let mut extra = match extra {
                     Map(extra) => take(extra),
                     // In Bolt 4.3, this field is the name of the database.
-                    name @ Value::String(_) => Metadata::from([("db".to_owned(), name.clone())]),
-                    _ => Metadata::new(),
-                },
-            },
-            (0x54, [_]) => Request::Telemetry,
+                    name @ (Value::String(_) | Value::Null) => Metadata::from([("db".to_owned(), name.clone())]),
+                    _ => return Err(Malformed::Message(tag)),
+                };
+                extra.insert("bookmarks".to_owned(), replace(bookmarks, Value::Null));
+                Request::Route {
+                    context: take(context),
+                    extra,
+                }
+            }
+            (0x54, [Value::Integer(_)]) => Request::Telemetry,
             _ => return Err(Malformed::Message(tag)),
         })
+    }
+
+    fn fetch(mut extra: Metadata, discards: bool) -> Result<Self, Malformed> {
+        extra.retain(|_, value| *value != Value::Null);
+        let rows = match extra.remove("n") {
+            None | Some(Value::Integer(-1)) => None,
+            Some(Value::Integer(rows @ 1..)) => Some(rows.cast_unsigned()),
+            Some(_) => return Err(Malformed::RowCount),
+        };
+        let result = match extra.remove("qid") {
+            None | Some(Value::Integer(-1)) => None,
+            Some(Value::Integer(number @ 0..)) => Some(number.cast_unsigned()),
+            Some(_) => return Err(Malformed::ResultNumber),
+        };
+        if !extra.is_empty() {
+            return Err(Malformed::FetchField);
+        }
+        Ok(Request::Fetch { rows, result, discards })
     }
 }
 

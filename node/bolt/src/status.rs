@@ -79,6 +79,7 @@ fn statuses(code: &str, message: &str) -> Vec<Status> {
         ("Terminated" | "TransactionTimedOut" | "TransactionTimedOutClientConfiguration", _) => {
             vec![("25N14", "transaction termination client error")]
         }
+        ("Invalid", _) => vec![("08N06", "protocol error")],
         ("DeadlockDetected", _) => vec![("50N05", "deadlock detected")],
         ("Outdated", _) => vec![("40000", "")],
         ("TransactionCommitFailed", _) => vec![("40003", "statement completion unknown")],
@@ -112,6 +113,7 @@ fn cause_in_text(word: &str, message: &str) -> Option<Status> {
 
 fn description((status, name): Status) -> String {
     let class = match &status[..2] {
+        "08" => "connection exception",
         "22" => "data exception",
         "25" => "invalid transaction state",
         "40" => "transaction rollback",
@@ -137,17 +139,34 @@ fn classification(code: &str, (status, _): Status) -> &'static str {
     }
 }
 
+/// Returns the place in the statement with which a message ends. Two lines that show the place may follow it.
+fn position(message: &str) -> Option<Metadata> {
+    let shown_lines = if message.ends_with('^') { 2 } else { 0 };
+    let (_, place) = message.lines().nth_back(shown_lines)?.rsplit_once(" (line ")?;
+    let (line, place) = place.split_once(", column ")?;
+    let (column, offset) = place.strip_suffix("))")?.split_once(" (offset: ")?;
+    let numbers = [("line", line), ("column", column), ("offset", offset)];
+    let entry = |(key, number): (&str, &str)| Some((key.to_owned(), Value::Integer(number.parse().ok()?)));
+    numbers.into_iter().map(entry).collect()
+}
+
 /// Returns the entries of a FAILURE, in which each status contains its cause.
 pub fn failure(code: &str, message: &str) -> Metadata {
+    let position = position(message).filter(|_| code.starts_with("Neo.ClientError.Statement."));
     let mut entries = Metadata::new();
     for status in statuses(code, message).into_iter().rev() {
         let cause = (!entries.is_empty()).then_some(("cause", Value::Map(entries)));
-        let diagnostics = [("_classification".to_owned(), classification(code, status).into())];
+        let mut diagnostics = Metadata::from([("_classification".to_owned(), classification(code, status).into())]);
+        diagnostics.extend(
+            position
+                .clone()
+                .map(|position| ("_position".to_owned(), Value::Map(position))),
+        );
         let own = [
             ("gql_status", status.0.into()),
             ("description", Value::String(description(status))),
             ("message", message.into()),
-            ("diagnostic_record", Value::Map(diagnostics.into())),
+            ("diagnostic_record", Value::Map(diagnostics)),
         ];
         entries = own
             .into_iter()

@@ -32,6 +32,10 @@ pub enum Malformed {
     Message(u8),
     #[error("PULL and DISCARD take a positive number of rows, or -1 for all")]
     RowCount,
+    #[error("qid must be the number of a result, or -1 for the last one")]
+    ResultNumber,
+    #[error("PULL and DISCARD have no fields but n and qid")]
+    FetchField,
 }
 
 /// What a value begins with.

@@ -5,7 +5,7 @@ use std::io::{self, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
 
-use kotoba_bolt::{Dechunker, MAGIC, Metadata, Packer, Piece, Reply, Version};
+use kotoba_bolt::{Dechunker, MAGIC, MANIFEST, Metadata, Packer, Piece, Reply, Version};
 use kotoba_conformance::tck::notation::Written;
 use kotoba_conformance::tck::{Failure, Table};
 use kotoba_cypher::Cell;
@@ -60,12 +60,28 @@ impl Bolt {
         let mut agreed = [0; 4];
         stream.read_exact(&mut agreed)?;
         assert_eq!(agreed, version.to_bytes());
-        Ok(Bolt {
+        Ok(Bolt::over(stream, version))
+    }
+
+    /// Connects, and chooses a version from the member's list, as new drivers do.
+    pub fn open_by_manifest(address: SocketAddr, version: Version) -> Self {
+        let mut stream = crate::request::connect(address);
+        stream
+            .write_all([MAGIC, MANIFEST, [0; 4], [0; 4], [0; 4]].as_flattened())
+            .unwrap();
+        let mut manifest = Version::manifest_for(&MANIFEST).unwrap();
+        stream.read_exact(&mut manifest).unwrap();
+        stream.write_all(&[&version.to_bytes()[..], &[0]].concat()).unwrap();
+        Bolt::over(stream, version)
+    }
+
+    fn over(stream: TcpStream, version: Version) -> Self {
+        Bolt {
             stream,
             packer: Packer::new(version.dialect()),
             dechunker: Dechunker::default(),
             messages: [Vec::new()].into(),
-        })
+        }
     }
 
     /// Connects and logs in at a member that may be down.
@@ -134,7 +150,8 @@ impl Bolt {
         }
     }
 
-    fn receive(&mut self) -> io::Result<Vec<u8>> {
+    /// Returns the next message without decoding it.
+    pub fn receive(&mut self) -> io::Result<Vec<u8>> {
         let mut buffer = [0; 8 << 10];
         while self.messages.len() == 1 {
             let length = match self.stream.read(&mut buffer) {

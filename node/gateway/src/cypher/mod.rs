@@ -59,6 +59,9 @@ pub trait Rights: Send + Sync {
     /// Returns none if the client has not logged in.
     fn user(&self) -> Option<User>;
 
+    /// Returns the name of the admin who acts as that user.
+    fn impersonated_by(&self) -> Option<&str>;
+
     fn is_admin(&self) -> bool;
 
     /// Returns the client of a connection with the share of this user.
@@ -113,6 +116,8 @@ pub struct Options {
     pub reading: Reading,
     /// Of the whole transaction. A statement has the time of a request at most.
     pub timeout: Option<Duration>,
+    /// A transaction that spans several requests may run `CALL { … } IN TRANSACTIONS`. Neo4j calls it implicit.
+    pub allows_batches: bool,
     pub wants_notifications: bool,
     /// The client is a program that cannot read the version numbers that follow Neo4j 5.
     pub needs_neo4j_5: bool,
@@ -130,6 +135,7 @@ impl Default for Options {
                 max_staleness: None,
             },
             timeout: None,
+            allows_batches: false,
             wants_notifications: false,
         }
     }

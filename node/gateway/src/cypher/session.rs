@@ -150,7 +150,7 @@ impl Session {
         self.gateway.snapshot_as_of(moment).await
     }
 
-    /// Sets what `SHOW TRANSACTIONS` shows as the metadata of the next transaction.
+    /// Sets the metadata of the next transaction, which `SHOW TRANSACTIONS` and the change stream show.
     pub fn set_metadata(&mut self, mut metadata: Properties) {
         // Other members read this when they list transactions.
         metadata.retain(|_, value| !value.has_vector_or_uuid() || self.gateway.knows_vectors());
@@ -247,9 +247,9 @@ impl Session {
             let in_force = self.attempt.as_ref().filter(|_| self.is_in_transaction());
             let in_force = in_force.map_or(options, |attempt| attempt.options());
             check_place(&plan, self.is_on_system, in_force)?;
-            if self.is_in_transaction() && plan.needs_implicit_transaction {
+            if self.is_in_transaction() && plan.needs_implicit_transaction && !in_force.allows_batches {
                 let message = "a query with CALL { … } IN TRANSACTIONS can only be executed in an implicit transaction, \
-                    but tried to execute in an explicit transaction: use session.run";
+                    but tried to execute in an explicit transaction: use session.run, or begin the transaction with txType IMPLICIT";
                 return Err(Failure::new(code::IMPLICIT_ONLY, message));
             } else if self.is_in_transaction() {
                 self.finish_statement(true).await?;

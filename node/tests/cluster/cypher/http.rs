@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 use tokio_tungstenite::tungstenite::{self, Message, WebSocket};
 
-const QUERY: &str = "POST /db/neo4j/query/v2";
-const JSON: &str = "content-type: application/json\r\n";
+pub const QUERY: &str = "POST /db/neo4j/query/v2";
+pub const JSON: &str = "content-type: application/json\r\n";
 
 pub fn post(address: SocketAddr, path: &str, body: Value) -> Answer {
     send(address, &format!("{QUERY}{path}"), JSON, &body.to_string())
@@ -60,6 +60,9 @@ fn a_statement_is_answered_in_plain_or_typed_json() {
         assert_eq!(year, json!([[{"$type": "Integer", "_value": "1815"}]]));
         let plan = post(http, "", json!({"statement": "PROFILE MATCH (n) RETURN n"})).body;
         assert_eq!(plan["profiledQueryPlan"]["records"], 2, "{plan}");
+        assert!(plan["resultAvailableAfter"].as_u64().unwrap() <= plan["resultConsumedAfter"].as_u64().unwrap());
+        let document = json!({"statement": "RETURN size($text)", "parameters": {"text": "{},".repeat(400_000)}});
+        assert_eq!(post(http, "", document).body["data"]["values"], json!([[1_200_000]]));
     });
 }
 
@@ -79,7 +82,7 @@ fn a_transaction_spans_requests_and_ends_with_its_first_failure() {
         assert_eq!(count(http), 0);
         assert_eq!(
             send(http, &format!("DELETE /db/neo4j/query/v2{rolled_back}"), "", "").status,
-            202
+            200
         );
         assert_eq!(post(http, &failed, json!({"statement": "RETURN 1 / 0"})).status, 400);
         let commit = |path: &String| send(http, &format!("{QUERY}{path}/commit"), "", "").status;
@@ -97,7 +100,6 @@ fn bad_and_endless_requests_are_refused_with_their_cause() {
         let cluster = Cluster::of(1).await;
         let http = cluster.host(1).addresses.http;
         let endless = "UNWIND range(1, 100000) AS a UNWIND range(1, 100000) AS b RETURN count(*)";
-        let wide = "WITH reduce(s = 'x', i IN range(1, 14) | s + s) AS s UNWIND range(1, 2000) AS i RETURN s";
         for (body, cause) in [
             (json!({"statement": "RETRUN 1"}).to_string(), "line 1, column 1"),
             (
@@ -108,7 +110,6 @@ fn bad_and_endless_requests_are_refused_with_their_cause() {
                 json!({"statement": endless, "maxExecutionTime": 1}).to_string(),
                 "TimedOut",
             ),
-            (json!({"statement": wide}).to_string(), "more than 16 MiB"),
             (json!({}).to_string(), "no statement"),
             (json!({"query": "RETURN 1"}).to_string(), "unknown field `query`"),
             (json!({"statement": 1}).to_string(), "expected a string"),
@@ -168,11 +169,19 @@ fn a_page_of_another_origin_or_under_a_rebound_name_reaches_nothing() {
                 .iter()
                 .all(|port| websocket(*port, "https://other.example").is_none())
         );
-        assert!(
-            send(http, "GET /", "", "")
-                .head
-                .contains("content-security-policy: default-src 'none'")
-        );
+    });
+}
+
+#[test]
+fn a_browser_gets_the_console_and_a_program_the_discovery_document() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let get = |headers| send(cluster.host(1).addresses.http, "GET /", headers, "");
+        let page = get("accept: text/html,application/xhtml+xml,*/*;q=0.8\r\n");
+        assert!(page.head.contains("content-security-policy: default-src 'none'"));
+        for headers in ["", "accept: */*\r\n"] {
+            assert!(get(headers).body["query"].is_string(), "{headers}");
+        }
     });
 }
 

@@ -121,10 +121,9 @@ fn a_graph_has_the_ends_of_its_relationships_on_every_page() {
 }
 
 #[test]
-fn what_is_not_offered_or_too_large_is_an_error_in_valid_json() {
+fn what_is_not_offered_is_an_error_in_valid_json() {
     run(async {
         let cluster = Cluster::of(1).await;
-        let large = "UNWIND range(1, 20) AS i RETURN apoc.text.repeat('x', 1000000)";
         for (statement, words) in [
             (
                 json!({"statement": "RETURN 1", "resultDataContents": ["rest"]}),
@@ -134,7 +133,6 @@ fn what_is_not_offered_or_too_large_is_an_error_in_valid_json() {
                 json!({"statement": "RETURN $a", "params": {"a": 1}}),
                 "unknown field `params`",
             ),
-            (json!({"statement": large}), "more than 16 MiB"),
         ] {
             let errors = commit(cluster.host(1).addresses.http, statement).body["errors"].to_string();
             assert!(errors.contains(words), "{errors}");

@@ -3,6 +3,9 @@
 //! Behind a failure every request is ignored until a RESET. A RESET does not wait for its turn: it interrupts what runs, unless
 //! that is a commit, and what stands before it is ignored.
 
+mod greeting;
+mod statements;
+
 use std::future::poll_fn;
 use std::io;
 use std::pin::{Pin, pin};
@@ -13,7 +16,7 @@ use std::time::Duration;
 
 use kotoba_bolt::{Answer, HANDSHAKE_BYTES, MAGIC, Metadata, Packer, Request, Version, footprint, is_commit, is_reset};
 use kotoba_gateway::admission::{Client, Grant, on_own_thread};
-use kotoba_gateway::cypher::{Failure, Options, Session, Statement, code};
+use kotoba_gateway::cypher::{Failure, Session, Statement, code};
 use kotoba_graph::placement::DatabaseSlots;
 use kotoba_graph::value::Value;
 use kotoba_state::meta::{SYSTEM_DATABASE, normal_database_name};
@@ -21,13 +24,15 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::consistency::Choice;
+use super::fields::{Fields, invalid};
 use super::inbox::{Inbox, Message, Received};
 use super::leaving::{self, Leaving};
 use super::notifications::Filter;
+use super::options::TransactionOptions;
 use super::outbox::Outbox;
 use super::{Bolt, metadata, route};
-use crate::access::table::{BOLT, Call, STATEMENT};
-use crate::access::{Authorizer, Caller, Login, Refusal};
+use crate::access::table::{BOLT, Call};
+use crate::access::{Authorizer, Caller, Login};
 use crate::listen::ConnectionHandle;
 use crate::member::Process;
 use crate::member::fitness::Impairment;
@@ -45,7 +50,6 @@ const COUNTED_FROM: usize = 64 << 10;
 const IN_PLACE_BYTES: usize = 64 << 10;
 /// For the last frame of a WebSocket.
 const CLOSE_WITHIN: Duration = Duration::from_secs(1);
-const ROUTING_CALL: &str = "CALL dbms.routing.getRoutingTable(";
 const NOT_BOLT: &[u8] =
     b"HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\nThis port speaks Bolt: connect with bolt:// or neo4j://\n";
 
@@ -76,20 +80,21 @@ struct Peer {
     handle: Arc<ConnectionHandle>,
     /// Judged again for every statement: a user may be changed meanwhile.
     login: Login,
-    /// The user whose rights the present transaction has instead of those of the login.
-    impersonated: Option<String>,
     requests: Requests,
     client: Client,
     port: u16,
     version: Version,
+    /// The client has chosen the version from a list.
+    has_manifest: bool,
     state: State,
     /// From the first statement on: a member that starts has no gateway yet.
     session: Option<Session>,
     /// The name by which the client has chosen the database of its present transaction, or that of its home database.
     database: String,
-    /// The notifications that the connection wants, and those that its present transaction wants.
+    /// The notifications that the connection wants, unless a transaction chooses others.
     default_filter: Filter,
-    filter: Filter,
+    /// The options with which the present transaction began.
+    options: TransactionOptions,
     /// What the driver's address says about its transactions in READ mode.
     consistency: Choice,
     /// Its last transaction needed no majority.
@@ -120,13 +125,14 @@ pub async fn serve(
 ) -> io::Result<()> {
     let (process, cancel) = (bolt.process.clone(), bolt.process.clients_cancel.clone());
     let login_by = Instant::now() + LOGIN_WITHIN;
-    let Some(version) = cancel
+    let Some(agreed) = cancel
         .run_until_cancelled(timeout_at(login_by, handshake(&mut stream)))
         .await
     else {
         return Ok(());
     };
-    let (version, (reader, writer)) = (version??, tokio::io::split(stream));
+    let (version, has_manifest) = agreed??;
+    let (reader, writer) = tokio::io::split(stream);
     let mut inbox = Inbox::new(reader, client, process.admission.buffers.clone());
     let mut peer = Peer {
         leaving: Leaving::new(&process),
@@ -135,17 +141,17 @@ pub async fn serve(
         authorizer: bolt.authorizer,
         handle,
         login: Login::None,
-        impersonated: None,
         needs_neo4j_5: false,
         requests: bolt.metrics.requests.clone(),
         client,
         port,
         version,
+        has_manifest,
         state: State::Connected,
         session: None,
         database: String::new(),
         default_filter: Filter::default(),
-        filter: Filter::default(),
+        options: TransactionOptions::default(),
         consistency: Choice::default(),
         grants: Vec::new(),
         out: Outbox::new(Box::new(writer), Packer::new(version.dialect())),
@@ -208,7 +214,8 @@ async fn release_when_terminated(session: &mut Option<Session>) {
     session.release_if_terminated();
 }
 
-async fn handshake(stream: &mut Box<dyn Transport>) -> io::Result<Version> {
+/// Returns the version, and whether the client has chosen it from the manifest.
+async fn handshake(stream: &mut Box<dyn Transport>) -> io::Result<(Version, bool)> {
     let mut bytes = [0; HANDSHAKE_BYTES];
     let (magic, proposals) = bytes.split_at_mut(MAGIC.len());
     stream.read_exact(magic).await?;
@@ -224,12 +231,14 @@ async fn handshake(stream: &mut Box<dyn Transport>) -> io::Result<Version> {
         let mut choice = [0; 5];
         stream.read_exact(&mut choice).await?;
         let version = Version::negotiate(&choice).filter(|_| choice[4] == 0);
-        return version.ok_or_else(|| io::Error::other("the client has chosen nothing that was offered"));
+        let version = version.ok_or_else(|| io::Error::other("the client has chosen nothing that was offered"))?;
+        return Ok((version, true));
     }
     let version = Version::negotiate(proposals);
     stream.write_all(&version.map_or([0; 4], Version::to_bytes)).await?;
     stream.flush().await?;
-    version.ok_or_else(|| io::Error::other("the client speaks no version of Bolt from 4.1 to 6.1"))
+    let version = version.ok_or_else(|| io::Error::other("the client speaks no version of Bolt from 4.1 to 6.1"))?;
+    Ok((version, false))
 }
 
 impl Peer {
@@ -305,8 +314,8 @@ impl Peer {
         let _timer = self.requests.begin("Bolt");
         match (self.state, self.decode(message).await?) {
             (_, Request::Goodbye) => self.state = State::Closed,
-            (State::Connected, Request::Hello(extra)) => return self.hello(&extra).await,
-            (State::Greeted, Request::Logon(token)) => self.log_in(&token).await?,
+            (State::Connected, Request::Hello(extra)) => return self.hello(extra).await,
+            (State::Greeted, Request::Logon(token)) => return self.logon(token).await,
             (State::Expired, _) => {
                 let message = format!(
                     "the transaction was rolled back: its client sent nothing for {} s",
@@ -318,16 +327,8 @@ impl Peer {
                 self.state = State::Greeted
             }
             (State::Ready, Request::Telemetry) => {}
-            (State::Ready, Request::Route { context, extra }) => return self.route(&context, &extra).await,
-            (State::Ready, Request::Begin(extra)) => {
-                self.impersonated = metadata::impersonated(&extra)?;
-                let caller = self.admit(BOLT).await?;
-                self.use_database(&extra, &caller).await?;
-                self.session()?.set_metadata(metadata::of_transaction(&extra));
-                let options = self.options(&extra).await?;
-                self.session()?.begin(options, &caller)?;
-                return Ok(self.named_database().into_iter().collect());
-            }
+            (State::Ready, Request::Route { context, extra }) => return self.route(context, extra).await,
+            (State::Ready, Request::Begin(extra)) => return self.begin(extra).await,
             (
                 State::Ready,
                 Request::Run {
@@ -336,16 +337,12 @@ impl Peer {
                     extra,
                 },
             ) => {
-                return self
-                    .run(
-                        Statement {
-                            text,
-                            parameters,
-                            bytes,
-                        },
-                        &extra,
-                    )
-                    .await;
+                let statement = Statement {
+                    text,
+                    parameters,
+                    bytes,
+                };
+                return self.run(statement, extra).await;
             }
             (State::Ready, Request::Fetch { rows, result, discards }) => {
                 return self.fetch(result, rows, discards).await;
@@ -399,27 +396,6 @@ impl Peer {
         request.map_err(malformed)
     }
 
-    /// A member that cannot tell yet lets the client in: its first statement is judged like any other.
-    async fn log_in(&mut self, token: &Metadata) -> Result<(), Failure> {
-        self.login = metadata::login(token);
-        let admitted = Box::pin(self.authorizer.admit(self.handle.clone(), self.login.clone(), BOLT));
-        // Drivers know the receive timeout once HELLO is answered.
-        let admitted = if self.state == State::Greeted {
-            self.out.keep_alive_during(admitted).await
-        } else {
-            admitted.await
-        };
-        match admitted {
-            Ok(caller) => {
-                self.note_tenants(&caller, &caller.chosen_database(None));
-                self.state = State::Ready;
-            }
-            Err(Refusal::Starting) => self.state = State::Ready,
-            Err(refusal) => return Err(refusal_failure(&self.process, &refusal)),
-        }
-        Ok(())
-    }
-
     /// A message is counted before its database is known, so it counts for the tenants of the previous transaction.
     fn note_tenants(&mut self, caller: &Caller, database: &str) {
         self.client = caller.client_in(self.client.connection, database);
@@ -434,73 +410,9 @@ impl Peer {
                 true => Ok(caller),
                 false => caller.check_expiry(call).map(|()| caller),
             })
-            .and_then(|caller| caller.impersonating(self.impersonated.as_deref()))
+            .and_then(|caller| caller.impersonating(self.options.impersonated.as_deref()))
             .and_then(|caller| caller.check(call).map(|()| caller));
         admitted.map_err(|refusal| refusal_failure(&self.process, &refusal))
-    }
-
-    async fn hello(&mut self, extra: &Metadata) -> Result<Metadata, Failure> {
-        self.default_filter = self.default_filter.overridden_by(extra);
-        self.needs_neo4j_5 = metadata::text(extra, "user_agent").is_some_and(kotoba_gateway::needs_neo4j_5);
-        if let Some(Value::Map(context)) = extra.get("routing") {
-            self.consistency = Choice::of_address(context)?;
-            let dialled = metadata::text(context, "address");
-            if dialled.is_some_and(|dialled| route::is_inside_name(dialled, &self.process.config)) {
-                self.process.has_inside_drivers.store(true, Ordering::Relaxed);
-            }
-        }
-        let id = self.client.connection_name();
-        let receive_timeout_s = leaving::receive_timeout(&self.process).as_secs().cast_signed();
-        let mut hints = metadata::of([("connection.recv_timeout_seconds", receive_timeout_s.into())]);
-        // Every member serves every request. Without this hint, a driver asks the address that it was given for the name of the
-        // database before each transaction.
-        if self.version.names_database() {
-            hints.insert("ssr.enabled".to_owned(), true.into());
-        }
-        let mut answer = metadata::of([
-            ("server", metadata::server_agent(&self.process)),
-            ("connection_id", Value::String(id)),
-            ("hints", Value::Map(hints)),
-        ]);
-        if let Some(assignment) = self.process.assignment() {
-            answer.insert(
-                kotoba_bolt::CLUSTER_ID_KEY.to_owned(),
-                assignment.cluster_id.as_str().into(),
-            );
-        }
-        if !self.out.packer.dialect.is_utc && metadata::list(extra, "patch_bolt").contains(&"utc".into()) {
-            self.out.packer.dialect.is_utc = true;
-            answer.insert("patch_bolt".to_owned(), Value::List(vec!["utc".into()]));
-        }
-        match self.version.has_logon() {
-            true => self.state = State::Greeted,
-            false => self.log_in(extra).await?,
-        }
-        Ok(answer)
-    }
-
-    /// Reads the options of a transaction. A statement inside one has none of its own.
-    async fn options(&mut self, extra: &Metadata) -> Result<Options, Failure> {
-        if !self.is_in_transaction() {
-            self.filter = self.default_filter.overridden_by(extra);
-        }
-        let mut options = metadata::options(extra)?;
-        if options.is_read_only {
-            options.reading = self.consistency.apply_to(options.reading);
-        }
-        options.reading = Choice::of_transaction(extra)?.apply_to(options.reading);
-        options.wants_notifications = self.filter.allows_any();
-        options.needs_neo4j_5 = self.needs_neo4j_5;
-        if let Some(moment) = metadata::as_of(extra)? {
-            let (session, out) = self.session_and_outbox()?;
-            options.reading.as_of = Some(out.keep_alive_during(Box::pin(session.snapshot_as_of(moment))).await?);
-            options.is_read_only = true;
-        }
-        if !self.is_in_transaction() {
-            self.serves_weak_reads = !options.reading.needs_majority();
-            self.leaving.check_new_transaction(!self.serves_weak_reads)?;
-        }
-        Ok(options)
     }
 
     /// Before Bolt 4.3, a driver asks for the routing table by a procedure. It gets a statement that returns the table.
@@ -534,21 +446,17 @@ impl Peer {
         Ok((self.session.insert(session), &mut self.out))
     }
 
-    async fn route(&mut self, context: &Metadata, extra: &Metadata) -> Result<Metadata, Failure> {
-        if !self.is_in_transaction() {
-            self.impersonated = metadata::impersonated(extra)?;
+    /// Every member knows every database that a bookmark could wait for, or asks the leader for it.
+    async fn route(&mut self, context: Metadata, extra: Metadata) -> Result<Metadata, Failure> {
+        let mut fields = Fields::new(extra);
+        let asked = TransactionOptions::take_target(&mut fields)?;
+        fields.finish("ROUTE")?;
+        if self.is_in_transaction() {
+            return Err(invalid("ROUTE cannot be sent inside a transaction"));
         }
-        let database = self.admit(BOLT).await?.chosen_database(metadata::text(extra, "db"));
-        self.routing_table(context, &database).await
-    }
-
-    async fn use_database(&mut self, extra: &Metadata, caller: &Caller) -> Result<(), Failure> {
-        let database = caller.chosen_database(metadata::text(extra, "db"));
-        let (session, out) = self.session_and_outbox()?;
-        out.keep_alive_during(session.use_database(&database, caller)).await?;
-        self.note_tenants(caller, &database);
-        self.database = database;
-        Ok(())
+        self.options.impersonated = asked.impersonated;
+        let database = self.admit(BOLT).await?.chosen_database(asked.database.as_deref());
+        self.routing_table(&context, &database).await
     }
 
     async fn routing_table(&mut self, context: &Metadata, database: &str) -> Result<Metadata, Failure> {
@@ -573,80 +481,17 @@ impl Peer {
             steps_aside: self.process.fitness.refusal().is_some() || self.process.clients_cancel.is_cancelled(),
             is_isolated: self.process.fitness.refusal() == Some(Impairment::Isolated),
         };
+        let mut fields = Fields::new(context.clone());
+        let dialled = fields.text("address")?;
+        let region = fields.text("region")?;
         let driver = route::Driver {
-            dialled: metadata::text(context, "address"),
-            region: metadata::text(context, "region"),
+            dialled: dialled.as_deref(),
+            region: region.as_deref(),
             reads_nearby: Choice::of_address(context)?.is_weak(),
             slots,
         };
         let catalogue = running.map(|running| running.catalogue.get()).unwrap_or_default();
         Ok(route::table(&driver, &own, &catalogue, database))
-    }
-
-    async fn run(&mut self, statement: Statement, extra: &Metadata) -> Result<Metadata, Failure> {
-        self.requests.statements.inc();
-        let (began, is_in_transaction) = (Instant::now(), self.is_in_transaction());
-        if !is_in_transaction {
-            self.impersonated = metadata::impersonated(extra)?;
-        }
-        let caller = Arc::new(self.admit(STATEMENT).await?);
-        if !is_in_transaction {
-            self.use_database(extra, &caller).await?;
-        }
-        let options = self.options(extra).await?;
-        let statement = if statement.text.starts_with(ROUTING_CALL) {
-            Box::pin(self.routing_statement(statement, &caller)).await?
-        } else {
-            statement
-        };
-        let (session, out) = self.session_and_outbox()?;
-        session.set_metadata(metadata::of_transaction(extra));
-        let (number, names) = out.keep_alive_during(session.run(statement, options, caller)).await?;
-        let names = Value::List(names.into_iter().map(Value::String).collect());
-        let mut answer = metadata::of([("fields", names), ("t_first", metadata::milliseconds(began.elapsed()))]);
-        answer.extend(is_in_transaction.then(|| ("qid".to_owned(), Value::Integer(number.cast_signed()))));
-        answer.extend(self.named_database().filter(|_| !is_in_transaction));
-        Ok(answer)
-    }
-
-    fn named_database(&self) -> Option<(String, Value)> {
-        self.version
-            .names_database()
-            .then(|| ("db".to_owned(), self.database.as_str().into()))
-    }
-
-    async fn fetch(&mut self, result: Option<u64>, rows: Option<u64>, discards: bool) -> Result<Metadata, Failure> {
-        let (began, mut left) = (Instant::now(), rows.map_or(usize::MAX, |rows| rows as usize));
-        if discards && rows.is_none() {
-            self.session()?.discard(result);
-        }
-        while left > 0 {
-            let (session, out) = self.session_and_outbox()?;
-            let page = out.keep_alive_during(session.pull(result, left)).await?;
-            left -= page.rows.len();
-            for row in page.rows.iter().filter(|_| !discards) {
-                self.requests.query_rows.inc();
-                self.out.put(Answer::Record(row));
-                if self.out.is_full() {
-                    self.out
-                        .flush()
-                        .await
-                        .map_err(|error| Failure::new(code::TERMINATED, error))?;
-                }
-            }
-            if let Some(mut summary) = page.summary {
-                summary
-                    .notifications
-                    .retain(|notification| self.filter.allows(notification));
-                return Ok(metadata::summary(
-                    summary,
-                    self.version,
-                    &self.database,
-                    began.elapsed(),
-                ));
-            }
-        }
-        Ok(metadata::of([("has_more", true.into())]))
     }
 }
 

@@ -8,6 +8,9 @@ use kotoba_gateway::{Level, Reading};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::value::Value;
 
+pub const LEVEL_KEY: &str = "kotoba.consistency";
+pub const STALENESS_KEY: &str = "kotoba.max_staleness_ms";
+
 /// What a client has chosen. A transaction is Strong unless something else is chosen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Choice {
@@ -21,12 +24,9 @@ impl Choice {
         Self::of(context, "consistency", "max_staleness_ms")
     }
 
-    /// Reads the metadata of a transaction from the extra fields of BEGIN or RUN.
-    pub fn of_transaction(extra: &Metadata) -> Result<Self, Failure> {
-        match extra.get("tx_metadata") {
-            Some(Value::Map(entries)) => Self::of(entries, "kotoba.consistency", "kotoba.max_staleness_ms"),
-            _ => Ok(Choice::default()),
-        }
+    /// Reads the metadata of a transaction.
+    pub fn of_transaction(entries: &Metadata) -> Result<Self, Failure> {
+        Self::of(entries, LEVEL_KEY, STALENESS_KEY)
     }
 
     fn of(entries: &Metadata, level_key: &str, staleness_key: &str) -> Result<Self, Failure> {

@@ -4,16 +4,13 @@ use std::time::Duration;
 
 use kotoba_bolt::{Metadata, Version};
 use kotoba_cypher::Description;
-use kotoba_gateway::cypher::{Failure, Options, Summary, code};
-use kotoba_graph::change::Moment;
+use kotoba_gateway::cypher::{Failure, Summary, code};
 use kotoba_graph::value::Value;
 use kotoba_state::ids::Timestamp;
 
 use super::notifications;
-use crate::access::Login;
 use crate::member::Process;
 
-const AS_OF: &str = "kotoba.asOf";
 const BOOKMARK_PREFIX: &str = "kotoba:";
 
 pub fn neo4j_version(process: &Process) -> &'static str {
@@ -46,76 +43,22 @@ pub fn text<'a>(metadata: &'a Metadata, key: &str) -> Option<&'a str> {
     }
 }
 
-pub fn list<'a>(metadata: &'a Metadata, key: &str) -> &'a [Value] {
-    match metadata.get(key) {
-        Some(Value::List(list)) => list,
-        _ => &[],
-    }
-}
-
-/// Of HELLO and LOGON alike.
-pub fn login(token: &Metadata) -> Login {
-    match (
-        text(token, "scheme"),
-        text(token, "principal"),
-        text(token, "credentials"),
-    ) {
-        (None | Some("none"), ..) => Login::None,
-        (Some("basic"), Some(user), Some(password)) => Login::password(user, password),
-        (Some("bearer"), _, Some(token)) => Login::token(token),
-        _ => Login::Unreadable,
-    }
-}
-
-/// Returns the user that the client wants to act as. Drivers leave the entry out, or send null or an empty string, for none.
-pub fn impersonated(extra: &Metadata) -> Result<Option<String>, Failure> {
-    match extra.get("imp_user") {
-        None | Some(Value::Null) => Ok(None),
-        Some(Value::String(name)) => Ok(Some(name.clone()).filter(|name| !name.is_empty())),
-        Some(_) => Err(Failure::new(
-            code::INVALID_REQUEST,
-            "imp_user must be the name of a user",
-        )),
-    }
-}
-
-pub fn options(extra: &Metadata) -> Result<Options, Failure> {
-    let mut options = Options {
-        is_read_only: text(extra, "mode") == Some("r"),
-        ..Options::default()
-    };
-    if let Some(&Value::Integer(milliseconds @ 1..)) = extra.get("tx_timeout") {
-        options.timeout = Some(Duration::from_millis(milliseconds.cast_unsigned()));
-    }
-    for bookmark in list(extra, "bookmarks") {
-        let number = match bookmark {
-            Value::String(text) => text
-                .strip_prefix(BOOKMARK_PREFIX)
-                .and_then(|number| number.parse().ok()),
-            _ => None,
-        };
+/// Returns the newest timestamp that a list of bookmarks names.
+pub fn latest_bookmark(bookmarks: &[String]) -> Result<Option<Timestamp>, Failure> {
+    let mut latest = None;
+    for bookmark in bookmarks {
+        let number = bookmark
+            .strip_prefix(BOOKMARK_PREFIX)
+            .and_then(|number| number.parse().ok());
         let number = number.ok_or_else(|| {
             Failure::new(
                 code::INVALID_BOOKMARK,
                 "a bookmark was not issued by KotobaDB: leave it out",
             )
         })?;
-        options.reading.bookmark = options.reading.bookmark.max(Timestamp(number));
+        latest = latest.max(Some(Timestamp(number)));
     }
-    Ok(options)
-}
-
-/// Returns the moment that a transaction wants to read.
-pub fn as_of(extra: &Metadata) -> Result<Option<Moment>, Failure> {
-    let Some(Value::Map(entries)) = extra.get("tx_metadata") else {
-        return Ok(None);
-    };
-    let moment = entries
-        .get(AS_OF)
-        .filter(|value| **value != Value::Null)
-        .map(Moment::of_value);
-    let invalid = |reason| Failure::new(code::INVALID_REQUEST, format!("{AS_OF} is invalid: {reason}"));
-    moment.transpose().map_err(invalid)
+    Ok(latest)
 }
 
 pub fn bookmark(at: Timestamp) -> Value {
@@ -216,12 +159,4 @@ fn operator(description: &Description) -> Metadata {
     }
     operator.insert("args".to_owned(), Value::Map(arguments));
     operator
-}
-
-/// Returns the metadata that the application has attached to its transaction.
-pub fn of_transaction(extra: &Metadata) -> Metadata {
-    match extra.get("tx_metadata") {
-        Some(Value::Map(entries)) => entries.clone(),
-        _ => Metadata::new(),
-    }
 }

@@ -2,11 +2,13 @@
 //! WebSocket on that port or the HTTP port.
 
 mod connection;
-mod consistency;
+pub(super) mod consistency;
+pub(super) mod fields;
 mod inbox;
 mod leaving;
 pub(super) mod metadata;
-mod notifications;
+pub(super) mod notifications;
+pub(super) mod options;
 mod outbox;
 mod route;
 mod websocket;

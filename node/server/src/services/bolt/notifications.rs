@@ -1,65 +1,107 @@
 //! Notifications in the two forms that Bolt has, and the settings by which a client chooses among them.
 
 use kotoba_bolt::Metadata;
-use kotoba_gateway::cypher::Notification;
+use kotoba_gateway::cypher::{Failure, Notification};
+use kotoba_graph::limits::shortened;
 use kotoba_graph::value::Value;
 
-use super::metadata::{list, of, text};
+use super::fields::{Fields, invalid};
+use super::metadata::of;
 
-/// HELLO sets the filter of a connection. BEGIN and RUN can override its parts for one transaction.
-#[derive(Clone, Copy, Default)]
+const CATEGORIES: [&str; 9] = [
+    "DEPRECATION",
+    "GENERIC",
+    "HINT",
+    "PERFORMANCE",
+    "SCHEMA",
+    "SECURITY",
+    "TOPOLOGY",
+    "UNRECOGNIZED",
+    "UNSUPPORTED",
+];
+
+/// The notifications that a client wants. A part is none if the client has not chosen it.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub struct Filter {
-    least: Severity,
-    hides_unrecognized: bool,
-    hides_performance: bool,
-    hides_schema: bool,
+    least: Option<Severity>,
+    /// This has an element for each of [`CATEGORIES`].
+    is_hidden: Option<[bool; CATEGORIES.len()]>,
 }
 
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Severity {
-    #[default]
     Information,
     Warning,
     Off,
 }
 
-impl Filter {
-    pub fn overridden_by(mut self, extra: &Metadata) -> Self {
-        self.least = match text(extra, "notifications_minimum_severity") {
-            None => self.least,
-            Some("OFF") => Severity::Off,
-            Some("WARNING") => Severity::Warning,
-            Some(_) => Severity::Information,
-        };
-        for key in [
-            "notifications_disabled_categories",
-            "notifications_disabled_classifications",
-        ] {
-            if extra.contains_key(key) {
-                self.hides_unrecognized = list(extra, key).contains(&"UNRECOGNIZED".into());
-                self.hides_performance = list(extra, key).contains(&"PERFORMANCE".into());
-                self.hides_schema = list(extra, key).contains(&"SCHEMA".into());
-            }
+impl Severity {
+    fn named(name: &str) -> Option<Self> {
+        match name.to_ascii_uppercase().as_str() {
+            "INFORMATION" => Some(Severity::Information),
+            "WARNING" => Some(Severity::Warning),
+            "OFF" | "NONE" => Some(Severity::Off),
+            _ => None,
         }
-        self
+    }
+}
+
+impl Filter {
+    pub fn new(least: Option<String>, hidden: Option<Vec<String>>) -> Result<Self, Failure> {
+        let unknown_severity = || invalid("the minimum severity of notifications must be INFORMATION, WARNING or OFF");
+        let least = least.map(|name| Severity::named(&name).ok_or_else(unknown_severity));
+        let is_known = |name: &String| CATEGORIES.iter().any(|category| name.eq_ignore_ascii_case(category));
+        if let Some(name) = hidden.iter().flatten().find(|name| !is_known(name)) {
+            return Err(invalid(format!(
+                "{:?} is not a category of notifications: the categories are {}",
+                shortened(name),
+                CATEGORIES.join(", ")
+            )));
+        }
+        let flags = |names: Vec<String>| {
+            CATEGORIES.map(|category| names.iter().any(|name| name.eq_ignore_ascii_case(category)))
+        };
+        Ok(Filter {
+            least: least.transpose()?,
+            is_hidden: hidden.map(flags),
+        })
+    }
+
+    /// Takes the filter out of HELLO, BEGIN or RUN. From Bolt 5.6 on, the categories are called classifications.
+    pub fn take_from(fields: &mut Fields) -> Result<Self, Failure> {
+        let categories = fields.texts("notifications_disabled_categories")?;
+        let classifications = fields.texts("notifications_disabled_classifications")?;
+        let hidden = categories
+            .into_iter()
+            .chain(classifications)
+            .reduce(|first, second| [first, second].concat());
+        Self::new(fields.text("notifications_minimum_severity")?, hidden)
+    }
+
+    /// Fills in the parts that were not chosen from another filter.
+    pub fn or(self, default: Self) -> Self {
+        Filter {
+            least: self.least.or(default.least),
+            is_hidden: self.is_hidden.or(default.is_hidden),
+        }
     }
 
     /// Returns whether the client wants any notification about the names and patterns of a statement.
     pub fn allows_any(self) -> bool {
-        self.allows_category("UNRECOGNIZED") || self.allows_category("PERFORMANCE")
+        self.allows_kind(Severity::Warning, "UNRECOGNIZED")
+            || self.allows_kind(Severity::Warning, "DEPRECATION")
+            || self.allows_kind(Severity::Information, "PERFORMANCE")
     }
 
     pub fn allows(self, notification: &Notification) -> bool {
-        self.allows_category(notification.category)
+        let severity = Severity::named(notification.severity).unwrap_or(Severity::Information);
+        self.allows_kind(severity, notification.category)
     }
 
-    /// Only unrecognized names cause warnings.
-    fn allows_category(self, category: &str) -> bool {
-        match category {
-            "UNRECOGNIZED" => self.least != Severity::Off && !self.hides_unrecognized,
-            "SCHEMA" => self.least == Severity::Information && !self.hides_schema,
-            _ => self.least == Severity::Information && !self.hides_performance,
-        }
+    fn allows_kind(self, severity: Severity, category: &str) -> bool {
+        let mut flags = CATEGORIES.into_iter().zip(self.is_hidden.unwrap_or_default());
+        self.least.is_none_or(|least| severity >= least)
+            && !flags.any(|(name, is_hidden)| is_hidden && name == category)
     }
 }
 
@@ -82,17 +124,9 @@ pub fn as_status(notification: &Notification) -> Metadata {
         ("_classification", notification.category.into()),
     ]);
     diagnostics.extend(position("_position", notification));
-    let class = match &notification.gql_status[..2] {
-        "00" => "note",
-        "01" => "warn",
-        _ => "info",
-    };
     of([
         ("gql_status", notification.gql_status.into()),
-        (
-            "status_description",
-            Value::String(format!("{class}: {}", notification.description)),
-        ),
+        ("status_description", Value::String(notification.status_description())),
         ("neo4j_code", notification.code.into()),
         ("title", notification.title.into()),
         ("description", notification.description.as_str().into()),

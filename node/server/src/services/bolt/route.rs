@@ -12,6 +12,7 @@ use kotoba_state::meta::{Catalogue, Member, ReplicaRole};
 
 use super::metadata;
 use crate::config::Config;
+use crate::member::Process;
 use crate::member::addresses::bolt_of;
 
 const TTL_S: i64 = 60;
@@ -205,6 +206,15 @@ fn member_behind<'a>(dialled: &str, catalogue: &'a Catalogue) -> Option<&'a Memb
     let mut rows = catalogue.addresses.iter().rev();
     let (id, _) = rows.find(|(_, row)| row.current.inside_names.iter().any(is_dialled))?;
     catalogue.members.get(id)
+}
+
+/// Returns the address by which routing tables name this member. `port` stands in for a Bolt port that is not known.
+pub fn own_address(process: &Process, port: u16) -> String {
+    let announced = process.running().and_then(|running| {
+        let catalogue = running.catalogue.get();
+        bolt_of(&catalogue, catalogue.members.get(&running.me)?, &process.config)
+    });
+    announced.unwrap_or_else(|| format!("{}:{port}", host_of(&process.config.client_advertise)))
 }
 
 /// Returns whether an address has one of this member's inside names.

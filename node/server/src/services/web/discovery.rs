@@ -9,10 +9,9 @@ use super::guard::name_in;
 use super::{Web, base_url, text};
 use crate::services::bolt::metadata::neo4j_version;
 
-/// Any other request for `/` gets the console.
+/// A browser names HTML among the types that it accepts, and gets the console instead.
 pub fn is_wanted(request: &Request) -> bool {
-    let accepted = text(request, header::ACCEPT).to_ascii_lowercase();
-    accepted.contains("application/json") && !accepted.contains("text/html")
+    !text(request, header::ACCEPT).to_ascii_lowercase().contains("text/html")
 }
 
 pub fn document(web: &Web, request: &Request) -> Response {

@@ -204,7 +204,7 @@ async fn authorize(State(web): State<Web>, route: MatchedPath, mut request: Requ
             .await
         {
             Ok(caller) => drop(request.extensions_mut().insert(caller)),
-            Err(refusal) => return query::failed(&web, &refusal_failure(&web.process, &refusal)),
+            Err(refusal) => return query::refuse(&web, &request, &refusal_failure(&web.process, &refusal)),
         }
     }
     next.run(request).await

@@ -1,83 +1,71 @@
-//! The JSON of an answer, written as its rows come. It counts against the budget of buffers until it is sent.
+//! The answer of the Query API, as one JSON object or as JSON Lines.
 
-use std::io;
-use std::sync::Arc;
-
-use axum::http::{StatusCode, header};
+use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use bytes::Bytes;
 use kotoba_cypher::{Cell, Counters, Description};
-use kotoba_gateway::admission::{Budget, Client, Grant, UNCOUNTED_BYTES};
 use kotoba_gateway::cypher::{Failure, Notification, Summary, code};
-use kotoba_proto::MAX_MESSAGE_BYTES;
 use kotoba_state::ids::Timestamp;
-use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::encode::Encoded;
 use super::json::Format;
+use super::media::Media;
+use super::outbox::Outbox;
 use super::transactions::NOT_FOUND;
 use crate::services::bolt::metadata;
 
 pub struct Answer {
-    format: Format,
-    /// An object that is not closed yet.
-    text: Vec<u8>,
-    client: Client,
-    buffers: Arc<Budget>,
-    grant: Option<Grant>,
-    /// The text may reach this length before the budget is asked again.
-    counted_bytes: usize,
+    media: Media,
+    pub outbox: Outbox,
+    has_fields: bool,
+    /// The entries that follow the rows, each as `"key":value`.
+    summary: Vec<String>,
 }
 
 impl Answer {
-    pub fn new(format: Format, client: Client, buffers: Arc<Budget>) -> Self {
+    pub fn new(media: Media, status: StatusCode, mut outbox: Outbox) -> Self {
+        outbox.status = status;
+        outbox
+            .headers
+            .insert(header::CONTENT_TYPE, HeaderValue::from_static(media.name));
         Answer {
-            format,
-            text: b"{".into(),
-            client,
-            buffers,
-            grant: None,
-            counted_bytes: UNCOUNTED_BYTES,
+            media,
+            outbox,
+            has_fields: false,
+            summary: Vec::new(),
         }
     }
 
-    pub fn fields(&mut self, names: &[String]) {
-        self.text
-            .extend(format!(r#""data":{{"fields":{},"values":["#, json!(names)).bytes());
+    pub async fn fields(&mut self, names: &[String]) -> Result<(), Failure> {
+        let (before, after) = if self.media.has_lines {
+            (r#"{"$event":"Header","_body":{"fields":"#, "}}\n")
+        } else {
+            (r#"{"data":{"fields":"#, r#","values":["#)
+        };
+        self.outbox.append(before, &names, after).await?;
+        self.has_fields = true;
+        Ok(())
     }
 
-    /// Its failures are not transient: a statement that writes has committed before its first row.
-    pub fn rows(&mut self, rows: &[Vec<Cell>]) -> Result<(), Failure> {
+    /// Appends a page of rows. JSON Lines are sent at once.
+    pub async fn rows(&mut self, rows: &[Vec<Cell>]) -> Result<(), Failure> {
         for row in rows {
-            self.row(&Encoded(self.format, row))?;
+            let (before, after) = if self.media.has_lines {
+                (r#"{"$event":"Record","_body":"#, "}\n")
+            } else {
+                (self.outbox.separator(), "")
+            };
+            self.outbox
+                .append(before, &Encoded(self.media.format, row), after)
+                .await?;
+        }
+        if self.media.has_lines && !rows.is_empty() {
+            self.outbox.flush().await?;
         }
         Ok(())
     }
 
-    /// Appends an element of a list. After a failure, the text is as it was before.
-    pub fn row(&mut self, row: &impl Serialize) -> Result<(), Failure> {
-        let before = self.text.len();
-        self.element("");
-        serde_json::to_writer(&mut *self, row).map_err(|cause| {
-            self.text.truncate(before);
-            too_large(cause)
-        })
-    }
-
-    /// Fails if the text is beyond its limit or its budget. Only rows are checked as they are written.
-    pub fn check_size(&mut self) -> Result<(), Failure> {
-        io::Write::write(self, &[]).map(drop).map_err(too_large)
-    }
-
-    /// Ends the lists and objects that these brackets close.
-    pub fn close(&mut self, brackets: &str) {
-        self.text.extend(brackets.bytes());
-    }
-
-    /// Ends the rows.
     pub fn summary(&mut self, summary: Summary, wants_counters: bool) {
-        self.text.extend(b"]}");
         self.add("queryType", metadata::query_type(&summary).into());
         if wants_counters {
             self.add("counters", counters(&summary.counters));
@@ -85,14 +73,8 @@ impl Answer {
         if let Some(description) = &summary.description {
             let mut root = operator(description);
             root["arguments"]["string-representation"] = description.table().into();
-            self.add(
-                if description.work.is_some() {
-                    "profiledQueryPlan"
-                } else {
-                    "queryPlan"
-                },
-                root,
-            );
+            let is_profiled = description.work.is_some();
+            self.add(if is_profiled { "profiledQueryPlan" } else { "queryPlan" }, root);
         }
         if !summary.notifications.is_empty() {
             self.add(
@@ -108,82 +90,66 @@ impl Answer {
     }
 
     pub fn add(&mut self, key: &'static str, value: Value) {
-        self.element(&format!(r#""{key}":{value}"#));
+        self.summary.push(format!(r#""{key}":{value}"#));
     }
 
-    pub fn element(&mut self, json: &str) {
-        if !matches!(self.text.last(), Some(b'{' | b'[')) {
-            self.text.push(b',');
+    /// Ends the answer with its summary.
+    pub async fn finish(mut self) {
+        let summary = self.summary.join(",");
+        if self.media.has_lines {
+            if !self.has_fields {
+                self.outbox.push(&event("Header", "{}"));
+            }
+            self.outbox.push(&event("Summary", &format!("{{{summary}}}")));
+        } else {
+            self.outbox.push(if self.has_fields { "]}," } else { "{" });
+            self.outbox.push(&summary);
+            self.outbox.push("}");
         }
-        self.text.extend(json.bytes());
+        self.outbox.finish().await;
     }
-}
 
-/// The budget is asked before the text grows.
-impl io::Write for Answer {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let length = self.text.len() + bytes.len();
-        if length > MAX_MESSAGE_BYTES {
-            return Err(io::Error::other(format!(
-                "has more than {} MiB",
-                MAX_MESSAGE_BYTES >> 20
-            )));
+    /// Ends an answer whose status and first rows have been sent. The error takes the place of the summary.
+    pub async fn finish_with(mut self, failure: &Failure) {
+        let errors = errors(failure);
+        if self.media.has_lines {
+            self.outbox.push(&event("Error", &errors));
+        } else {
+            self.outbox.push(&format!(r#"]}},"errors":{errors}}}"#));
         }
-        if length > self.counted_bytes {
-            self.counted_bytes = length.next_power_of_two();
-            self.grant = None;
-            let grant = self.buffers.try_take(self.client, self.counted_bytes);
-            self.grant = Some(grant.ok_or_else(|| io::Error::other("does not fit the memory that is free now"))?);
-        }
-        self.text.extend_from_slice(bytes);
-        Ok(bytes.len())
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        Ok(())
+        self.outbox.finish().await;
     }
 }
 
-impl AsRef<[u8]> for Answer {
-    fn as_ref(&self) -> &[u8] {
-        &self.text
-    }
+fn event(name: &str, body: &str) -> String {
+    format!("{{\"$event\":\"{name}\",\"_body\":{body}}}\n")
 }
 
-impl IntoResponse for Answer {
-    fn into_response(mut self) -> Response {
-        self.text.push(b'}');
-        let headers = [(header::CONTENT_TYPE, self.format.media_type())];
-        (StatusCode::ACCEPTED, headers, Bytes::from_owner(self)).into_response()
-    }
+fn errors(Failure { code, message }: &Failure) -> String {
+    json!([{"code": code, "message": message}]).to_string()
 }
 
-fn too_large(cause: impl std::fmt::Display) -> Failure {
-    let advice = "return fewer rows, or use a driver; if the statement wrote outside an explicit transaction, its writes are \
-                  committed";
-    Failure::new(code::TOO_LARGE, format!("the answer {cause}: {advice}"))
-}
-
-pub fn of_failure(Failure { code, message }: &Failure) -> Response {
-    let status = match *code {
+/// Returns the response to a request that has failed before anything was sent.
+pub fn of_failure(failure: &Failure, media: Media) -> Response {
+    let status = match failure.code {
         code::DATABASE_NOT_FOUND | NOT_FOUND => StatusCode::NOT_FOUND,
         code::UNAUTHORIZED | code::TOKEN_EXPIRED => StatusCode::UNAUTHORIZED,
         code::FORBIDDEN => StatusCode::FORBIDDEN,
         code::RATE_LIMIT => StatusCode::TOO_MANY_REQUESTS,
+        // Neo4j gives this mistake of the client the code of a database error.
+        code::IMPLICIT_ONLY => StatusCode::BAD_REQUEST,
         code if code.starts_with("Neo.ClientError.") => StatusCode::BAD_REQUEST,
         code if code.starts_with("Neo.TransientError.") => StatusCode::SERVICE_UNAVAILABLE,
         _ => StatusCode::INTERNAL_SERVER_ERROR,
     };
-    let body = json!({"errors": [{"code": code, "message": message}]});
+    let (media, body) = if media.has_lines {
+        (media, event("Error", &errors(failure)))
+    } else {
+        (Media::PLAIN, format!(r#"{{"errors":{}}}"#, errors(failure)))
+    };
     let challenge = (status == StatusCode::UNAUTHORIZED)
         .then_some([(header::WWW_AUTHENTICATE, r#"Basic realm="KotobaDB", charset="UTF-8""#)]);
-    (
-        status,
-        challenge,
-        [(header::CONTENT_TYPE, Format::Plain.media_type())],
-        body.to_string(),
-    )
-        .into_response()
+    (status, challenge, [(header::CONTENT_TYPE, media.name)], body).into_response()
 }
 
 fn counters(counters: &Counters) -> Value {

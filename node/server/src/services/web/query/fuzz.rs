@@ -4,11 +4,12 @@ use kotoba_graph::value::Value;
 
 use super::encode::Encoded;
 use super::json::Format;
+use super::media::Media;
 use super::request::decode;
 
 /// Reads a body in both formats. Each parameter must come back unchanged from its typed JSON.
 pub fn read_body(body: &[u8]) {
-    Format::accepted_by(&String::from_utf8_lossy(body));
+    Media::accepted_by(&String::from_utf8_lossy(body));
     drop(super::transactional::request::decode(body, Format::Plain, None));
     let typed = |value: &Value| serde_json::json!(Encoded(Format::TypedWithUuids, value));
     for format in [Format::Plain, Format::Typed] {

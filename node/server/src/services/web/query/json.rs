@@ -8,7 +8,6 @@ use kotoba_graph::limits::shortened;
 use kotoba_graph::value::{CoordinateType, Point, Value, Vector};
 use serde_json::Value as Json;
 
-const TYPED: &str = "application/vnd.neo4j.query";
 /// As over Bolt.
 const MAX_DEPTH: usize = 64;
 
@@ -23,46 +22,6 @@ pub enum Format {
 }
 
 impl Format {
-    /// Chooses the format that an `Accept` header prefers. Returns none if it accepts only JSON Lines.
-    ///
-    /// A header that names none of the API's types gets plain JSON, as it does from earlier releases.
-    pub fn accepted_by(header: &str) -> Option<Self> {
-        let header = header.to_ascii_lowercase();
-        let offers = header.split(',').filter_map(|range| {
-            let mut parts = range.split(';').map(str::trim);
-            let format = match parts.next()? {
-                "application/json" | "application/*" | "*/*" => Format::Plain,
-                name if name.starts_with(TYPED) && !name.ends_with("+jsonl") => Format::of(name),
-                _ => return None,
-            };
-            let quality = parts
-                .find_map(|part| part.strip_prefix("q=")?.parse::<f32>().ok())
-                .unwrap_or(1.0);
-            (quality > 0.0).then_some(((quality * 1_000.0) as u32, format))
-        });
-        offers
-            .max()
-            .map(|(_, format)| format)
-            .or((!header.contains("jsonl")).then_some(Format::Plain))
-    }
-
-    /// Returns the format of a `Content-Type`.
-    pub fn of(media_types: &str) -> Self {
-        match media_types.split_once(TYPED) {
-            None => Format::Plain,
-            Some((_, version)) if version.starts_with(".v1.1") => Format::TypedWithVectors,
-            Some((_, version)) if version.starts_with(".v1.2") => Format::TypedWithUuids,
-            Some(_) => Format::Typed,
-        }
-    }
-
-    pub fn media_type(self) -> &'static str {
-        match self {
-            Format::Plain => "application/json",
-            Format::Typed | Format::TypedWithVectors | Format::TypedWithUuids => TYPED,
-        }
-    }
-
     /// A parameter.
     pub fn value(self, json: Json) -> Result<Value, String> {
         self.nested(json, 1)
@@ -184,6 +143,7 @@ mod tests {
     use serde_json::json;
 
     use super::super::encode::Encoded;
+    use super::super::media::Media;
     use super::*;
 
     impl Format {
@@ -197,7 +157,9 @@ mod tests {
         let vector = json!({"$type": "Vector", "_value": {"coordinatesType": "INT64", "coordinates": ["1"]}});
         let uuid = json!({"$type": "UUID", "_value": "00000000-0000-0001-0000-000000000001"});
         let returned = |version: &str, sent: &Json| {
-            let format = Format::accepted_by(&format!("{TYPED}{version}")).unwrap();
+            let format = Media::accepted_by(&format!("application/vnd.neo4j.query{version}"))
+                .unwrap()
+                .format;
             format.json(&Format::Typed.value(sent.clone()).unwrap().into())
         };
         assert_eq!(returned("", &vector)["$type"], "List");

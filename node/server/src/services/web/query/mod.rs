@@ -1,11 +1,13 @@
 //! Neo4j's HTTP Query API: a statement in a POST, alone or in a transaction that spans requests.
 //!
-//! An answer is put together whole before it is sent, so its status tells the outcome. `transactional` is the older API.
+//! `outbox` holds an answer back or streams it. `transactional` is the older API.
 
 mod answer;
 mod encode;
 pub mod fuzz;
 mod json;
+mod media;
+mod outbox;
 mod request;
 mod transactional;
 mod transactions;
@@ -18,20 +20,24 @@ use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodRouter, post};
 use kotoba_gateway::admission::Client;
-use kotoba_gateway::cypher::{Failure, Session, code};
+use kotoba_gateway::cypher::{Failure, Options, Statement, code};
 use kotoba_state::meta::normal_database_name;
 use serde::Deserialize;
 use serde_json::json;
+use tokio::time::Instant;
 
 use self::answer::Answer;
-use self::json::Format;
-use self::request::Asked;
+use self::media::Media;
+use self::outbox::{Outbox, deliver};
 use self::transactions::Open;
 pub use self::transactions::Transactions;
 use super::{TOO_MANY, Web, text};
 use crate::access::Caller;
 use crate::access::table::STATEMENT;
 use crate::services::authorized::refusal_failure;
+use crate::services::bolt::consistency::Choice;
+use crate::services::bolt::fields::invalid;
+use crate::services::bolt::options::TransactionOptions;
 use crate::services::bolt::{Leaving, open_session, refuse_transaction};
 
 /// The label of its metrics.
@@ -55,7 +61,13 @@ struct Named {
 }
 
 pub fn routes() -> Router<Web> {
-    let handler = |action| move |State(web), Path(named), request| respond(web, action, named, request);
+    let handler = |action| {
+        move |State(web), Path(named), request| {
+            deliver(web, request, move |web, request, outbox| {
+                respond(web, action, named, request, outbox)
+            })
+        }
+    };
     let route = |action| -> MethodRouter<Web> { post(handler(action)).options(preflight) };
     Router::new()
         .route("/db/{database}/query/v2", route(Action::Run))
@@ -80,27 +92,44 @@ async fn preflight() -> impl IntoResponse {
     (StatusCode::NO_CONTENT, headers)
 }
 
-async fn respond(web: Web, action: Action, named: Named, request: Request) -> Response {
-    let _under_way = (web.metrics.requests.begin(METHOD), web.requests.token());
-    let Some(format) = Format::accepted_by(text(&request, header::ACCEPT)) else {
-        let message = "the header Accept must allow application/json or application/vnd.neo4j.query";
-        return (
-            StatusCode::NOT_ACCEPTABLE,
-            failed(&web, &Failure::new(code::INVALID_REQUEST, message)),
-        )
-            .into_response();
+async fn respond(web: Web, action: Action, named: Named, request: Request, outbox: Outbox) {
+    let _under_way = web.metrics.requests.begin(METHOD);
+    let Some(media) = Media::accepted_by(text(&request, header::ACCEPT)) else {
+        let failure = invalid(
+            "the header Accept must allow application/json, application/jsonl, or a type of typed JSON up to v1.2",
+        );
+        let response = (StatusCode::NOT_ACCEPTABLE, failed(&web, &failure, Media::PLAIN));
+        return outbox.replace(response.into_response());
     };
-    match perform(&web, action, named, format, request).await {
-        Ok(answer) => answer.into_response(),
-        Err(failure) => failed(&web, &failure),
+    let status = if action == Action::Rollback {
+        StatusCode::OK
+    } else {
+        StatusCode::ACCEPTED
+    };
+    let mut answer = Answer::new(media, status, outbox);
+    match perform(&web, action, named, request, &mut answer).await {
+        Ok(()) => answer.finish().await,
+        Err(failure) if answer.outbox.is_held() => answer.outbox.replace(failed(&web, &failure, media)),
+        Err(failure) => answer.finish_with(&reported(&web, &failure)).await,
     }
 }
 
-pub fn failed(web: &Web, failure: &Failure) -> Response {
+/// Returns the response to a request that was not admitted.
+pub fn refuse(web: &Web, request: &Request, failure: &Failure) -> Response {
+    let media = Media::accepted_by(text(request, header::ACCEPT));
+    failed(web, failure, media.unwrap_or(Media::PLAIN))
+}
+
+/// Counts a failure, and returns it as the client is to hear it.
+fn reported(web: &Web, failure: &Failure) -> Failure {
     let own_failure = Leaving::new(&web.process).instead_of(failure);
-    let failure = own_failure.as_ref().unwrap_or(failure);
+    let failure = own_failure.unwrap_or_else(|| failure.clone());
     web.metrics.requests.failed_with(METHOD, failure.code.to_owned());
-    let mut response = answer::of_failure(failure);
+    failure
+}
+
+fn failed(web: &Web, failure: &Failure, media: Media) -> Response {
+    let mut response = answer::of_failure(&reported(web, failure), media);
     // A client behind a load balancer reaches another member only on a new connection.
     if web.process.has_substitute() {
         response
@@ -139,7 +168,7 @@ async fn enter(web: &Web, named: &Named, request: &mut Request) -> Result<Entere
             Open {
                 session,
                 database,
-                impersonated: None,
+                options: TransactionOptions::default(),
             }
         }
     };
@@ -155,89 +184,111 @@ fn acting_user(web: &Web, caller: &Caller, impersonated: Option<&str>) -> Result
         .map_err(|refusal| refusal_failure(&web.process, &refusal))
 }
 
+/// Applies the options of a request. Returns the acting user, and the options for a transaction that the request begins.
+async fn apply_options(
+    web: &Web,
+    action: Action,
+    caller: &Caller,
+    open: &mut Open,
+    asked: TransactionOptions,
+) -> Result<(Caller, Options), Failure> {
+    if matches!(action, Action::Continue | Action::Commit) {
+        open.options.check_unchanged(&asked)?;
+        let acting = acting_user(web, caller, open.options.impersonated.as_deref())?;
+        return Ok((acting, Options::default()));
+    }
+    open.options = asked;
+    let acting = acting_user(web, caller, open.options.impersonated.as_deref())?;
+    if open.options.impersonated.is_some() {
+        // What `system` shows depends on the user.
+        open.session.use_database(&open.database, &acting).await?;
+    }
+    if action == Action::Begin {
+        web.transactions.check_room(caller.name())?;
+    }
+    let options = open.options.prepare(&mut open.session, Choice::default()).await?;
+    Ok((acting, options))
+}
+
 /// A failure drops the session, and so rolls its transaction back.
 async fn perform(
     web: &Web,
     action: Action,
     named: Named,
-    format: Format,
     mut request: Request,
-) -> Result<Answer, Failure> {
-    let Entered { caller, client, open } = enter(web, &named, &mut request).await?;
-    let Open {
-        mut session,
-        database,
-        mut impersonated,
-    } = open;
-    let admission = &web.process.admission;
-    let mut answer = Answer::new(format, client, admission.buffers.clone());
+    answer: &mut Answer,
+) -> Result<(), Failure> {
+    let Entered {
+        caller,
+        client,
+        mut open,
+    } = enter(web, &named, &mut request).await?;
     if action == Action::Rollback {
-        return Ok(answer);
+        return Ok(());
     }
-    let mut asked = request::read(request, client, admission, request::decode).await?;
-    asked.options.wants_notifications = true;
-    if named.transaction.is_none() {
-        impersonated.clone_from(&asked.impersonated);
-    } else if asked.impersonated.is_some() && asked.impersonated != impersonated {
-        return Err(Failure::new(
-            code::INVALID_REQUEST,
-            "impersonatedUser can be chosen only when a transaction begins",
-        ));
+    answer.outbox.client = client;
+    let asked = request::read(request, client, &web.process.admission, request::decode).await?;
+    let has_statement = !asked.statement.text.trim().is_empty();
+    if action == Action::Run {
+        asked.options.check_implicit()?;
+        if !has_statement {
+            return Err(invalid(r#"the body has no statement: send {"statement": "RETURN 1"}"#));
+        }
     }
-    let acting = acting_user(web, &caller, impersonated.as_deref())?;
-    if named.transaction.is_none() && impersonated.is_some() {
-        // What `system` shows depends on the user.
-        session.use_database(&database, &acting).await?;
-    }
+    let (acting, options) = apply_options(web, action, &caller, &mut open, asked.options).await?;
     if action == Action::Begin {
-        web.transactions.check_room(caller.name())?;
-        session.begin(asked.options, &acting)?;
+        open.session.begin(options, &acting)?;
     }
-    if asked.statement.text.trim().is_empty() && action == Action::Run {
-        return Err(Failure::new(
-            code::INVALID_REQUEST,
-            r#"the body has no statement: send {"statement": "RETURN 1"}"#,
-        ));
-    } else if !asked.statement.text.trim().is_empty() {
-        run(web, acting, &mut session, asked, &mut answer).await?;
+    if has_statement {
+        run(
+            web,
+            acting,
+            &mut open,
+            asked.statement,
+            options,
+            asked.wants_counters,
+            answer,
+        )
+        .await?;
     }
     match action {
         Action::Run | Action::Rollback => {}
-        Action::Commit => answer.bookmark(session.commit().await?),
+        Action::Commit => answer.bookmark(open.session.commit().await?),
         Action::Begin | Action::Continue => {
             let id = named
                 .transaction
                 .unwrap_or_else(|| uuid::Uuid::new_v4().simple().to_string());
-            let expires = web.transactions.keep(
-                caller.name(),
-                &id,
-                Open {
-                    session,
-                    database,
-                    impersonated,
-                },
-            );
+            let expires = web.transactions.keep(caller.name(), &id, open);
             answer.add("transaction", json!({"id": id, "expires": format!("{expires:.0}")}));
         }
     }
-    Ok(answer)
+    Ok(())
 }
 
 async fn run(
     web: &Web,
     caller: Caller,
-    session: &mut Session,
-    asked: Asked,
+    open: &mut Open,
+    statement: Statement,
+    options: Options,
+    wants_counters: bool,
     answer: &mut Answer,
 ) -> Result<(), Failure> {
-    let (_, names) = session.run(asked.statement, asked.options, Arc::new(caller)).await?;
-    answer.fields(&names);
+    let began = Instant::now();
+    let elapsed_ms = || json!(began.elapsed().as_millis() as u64);
+    let (_, names) = open.session.run(statement, options, Arc::new(caller)).await?;
+    answer.add("resultAvailableAfter", elapsed_ms());
+    answer.fields(&names).await?;
     loop {
-        let page = session.pull(None, PAGE_ROWS).await?;
+        let page = open.session.pull(None, PAGE_ROWS).await?;
         web.metrics.requests.query_rows.inc_by(page.rows.len() as u64);
-        answer.rows(&page.rows)?;
-        if let Some(summary) = page.summary {
-            answer.summary(summary, asked.wants_counters);
+        answer.rows(&page.rows).await?;
+        if let Some(mut summary) = page.summary {
+            answer.add("resultConsumedAfter", elapsed_ms());
+            summary
+                .notifications
+                .retain(|notification| open.options.filter.allows(notification));
+            answer.summary(summary, wants_counters);
             return Ok(());
         }
         tokio::task::yield_now().await;

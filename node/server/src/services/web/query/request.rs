@@ -8,15 +8,19 @@ use axum::extract::Request;
 use axum::http::header;
 use http_body_util::BodyExt;
 use kotoba_gateway::admission::{Admission, Client, Grant, UNCOUNTED_BYTES, on_own_thread};
-use kotoba_gateway::cypher::{Failure, Options, Statement, code};
+use kotoba_gateway::cypher::{Failure, Statement};
 use kotoba_graph::limits::shortened;
-use kotoba_graph::value::{Properties, Value};
+use kotoba_graph::value::Properties;
 use kotoba_proto::MAX_MESSAGE_BYTES;
 use serde::Deserialize;
-use serde::de::{DeserializeOwned, IgnoredAny};
+use serde::de::DeserializeOwned;
 
 use super::json::{Format, oversized_integer};
-use crate::services::bolt::metadata;
+use super::media::Media;
+use crate::services::bolt::fields::invalid;
+use crate::services::bolt::metadata::latest_bookmark;
+use crate::services::bolt::notifications::Filter;
+use crate::services::bolt::options::{TransactionMetadata, TransactionOptions, is_implicit, timeout_of};
 use crate::services::web::text;
 
 const BODY_WITHIN: Duration = Duration::from_secs(30);
@@ -35,21 +39,23 @@ struct Fields {
     max_execution_time: Option<u32>,
     include_counters: Option<bool>,
     impersonated_user: Option<String>,
-    // Neo4j's clients send these keys, which have no effect here.
-    #[serde(rename = "txMetadata")]
-    _tx_metadata: IgnoredAny,
-    #[serde(rename = "txType")]
-    _tx_type: IgnoredAny,
-    #[serde(rename = "notificationsFilter")]
-    _notifications_filter: IgnoredAny,
+    tx_metadata: Option<BTreeMap<String, serde_json::Value>>,
+    tx_type: Option<String>,
+    notifications_filter: Option<FilterFields>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+struct FilterFields {
+    minimum_severity_level: Option<String>,
+    disabled_categories: Option<Vec<String>>,
 }
 
 pub struct Asked {
     /// Its text may be empty.
     pub statement: Statement,
-    pub options: Options,
+    pub options: TransactionOptions,
     pub wants_counters: bool,
-    pub impersonated: Option<String>,
     _grant: Option<Grant>,
 }
 
@@ -61,16 +67,15 @@ pub async fn read<T: Send + 'static>(
     admission: &Admission,
     decode: Decode<T>,
 ) -> Result<T, Failure> {
-    let kind = text(&request, header::CONTENT_TYPE).to_ascii_lowercase();
-    let format = Format::of(&kind);
+    let format = Media::format_of_body(text(&request, header::CONTENT_TYPE));
     let received = tokio::time::timeout(BODY_WITHIN, receive(request.into_body(), client, admission)).await;
     let (body, _buffer) = received.map_err(|_| invalid(format!("the body took longer than {BODY_WITHIN:?}")))??;
     // An HTML form can send any other type, without the browser's preflight.
-    if !body.is_empty() && format == Format::Plain && !kind.starts_with("application/json") {
-        return Err(invalid(
-            "the body must be JSON: send the header Content-Type: application/json",
-        ));
-    }
+    let format = format.or(body.is_empty().then_some(Format::Plain)).ok_or_else(|| {
+        invalid(
+            "the body must be JSON: send the header Content-Type: application/json, or a type of typed JSON up to v1.2",
+        )
+    })?;
     let grant = match footprint(&body) {
         ..UNCOUNTED_BYTES => None,
         bytes => {
@@ -105,12 +110,20 @@ async fn receive(mut body: Body, client: Client, admission: &Admission) -> Resul
     Ok((bytes, grant))
 }
 
-/// As JSON, as values, and again in the statement. Punctuation in strings only makes it larger.
+/// Estimates the memory of a body: as JSON, as values, and again in the statement.
 fn footprint(body: &[u8]) -> usize {
-    let cost = |byte: &u8| match byte {
-        b'{' => 1_800,
-        b'[' | b',' => 128,
-        _ => 4,
+    let mut is_in_string = false;
+    let mut is_escaped = false;
+    let cost = |byte: &u8| {
+        match byte {
+            _ if is_escaped => is_escaped = false,
+            b'\\' => is_escaped = is_in_string,
+            b'"' => is_in_string = !is_in_string,
+            b'{' if !is_in_string => return 1_800,
+            b'[' | b',' if !is_in_string => return 128,
+            _ => {}
+        }
+        4
     };
     body.iter().map(cost).sum()
 }
@@ -133,53 +146,60 @@ pub(super) fn fields<T: Default + DeserializeOwned>(body: &[u8], format: Format)
     Ok(fields)
 }
 
-pub(super) fn parameters(
+/// Reads the parameters or the metadata. `noun` names one of their entries in an error.
+pub(super) fn values(
+    noun: &str,
     sent: Option<BTreeMap<String, serde_json::Value>>,
     format: Format,
 ) -> Result<Properties, Failure> {
-    let parameter = |(name, json): (String, _)| match format.value(json) {
+    let entry = |(name, json): (String, _)| match format.value(json) {
         Ok(value) => Ok((name, value)),
-        Err(fault) => Err(invalid(format!("parameter {:?}: {fault}", shortened(&name)))),
+        Err(fault) => Err(invalid(format!("{noun} {:?}: {fault}", shortened(&name)))),
     };
-    sent.into_iter().flatten().map(parameter).collect()
+    sent.into_iter().flatten().map(entry).collect()
 }
 
-pub(super) fn options(access_mode: Option<&str>, bookmarks: Vec<String>, timeout_ms: i64) -> Result<Options, Failure> {
-    let mode = match access_mode.map(str::to_uppercase).as_deref() {
-        Some("READ") => "r",
-        Some("WRITE") | None => "w",
-        Some(_) => return Err(invalid("accessMode must be READ or WRITE")),
-    };
-    metadata::options(&metadata::of([
-        ("mode", mode.into()),
-        (
-            "bookmarks",
-            Value::List(bookmarks.into_iter().map(Value::String).collect()),
-        ),
-        ("tx_timeout", timeout_ms.into()),
-    ]))
+pub(super) fn is_read_only(access_mode: Option<&str>) -> Result<Option<bool>, Failure> {
+    match access_mode.map(str::to_uppercase).as_deref() {
+        None => Ok(None),
+        Some("READ") => Ok(Some(true)),
+        Some("WRITE") => Ok(Some(false)),
+        Some(_) => Err(invalid("accessMode must be READ or WRITE")),
+    }
 }
 
 pub(super) fn decode(body: &[u8], format: Format, grant: Option<Grant>) -> Result<Asked, Failure> {
     let fields: Fields = fields(body, format)?;
-    let timeout_ms = 1_000 * i64::from(fields.max_execution_time.unwrap_or_default());
+    let filter = fields.notifications_filter.unwrap_or_default();
     Ok(Asked {
         statement: Statement {
             text: fields.statement.unwrap_or_default(),
-            parameters: parameters(fields.parameters, format)?,
+            parameters: values("parameter", fields.parameters, format)?,
             bytes: body.len(),
         },
-        options: options(
-            fields.access_mode.as_deref(),
-            fields.bookmarks.unwrap_or_default(),
-            timeout_ms,
-        )?,
+        options: TransactionOptions {
+            database: None,
+            impersonated: fields.impersonated_user.filter(|name| !name.is_empty()),
+            is_read_only: is_read_only(fields.access_mode.as_deref())?,
+            bookmark: latest_bookmark(&fields.bookmarks.unwrap_or_default())?,
+            timeout: timeout_of(1_000 * i64::from(fields.max_execution_time.unwrap_or_default())),
+            is_implicit: is_implicit("txType", fields.tx_type.as_deref())?,
+            filter: Filter::new(filter.minimum_severity_level, filter.disabled_categories)?,
+            metadata: TransactionMetadata::new(values("txMetadata", fields.tx_metadata, format)?)?,
+        },
         wants_counters: fields.include_counters.unwrap_or_default(),
-        impersonated: fields.impersonated_user.filter(|name| !name.is_empty()),
         _grant: grant,
     })
 }
 
-pub(super) fn invalid(message: impl ToString) -> Failure {
-    Failure::new(code::INVALID_REQUEST, message)
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn punctuation_counts_only_outside_of_strings() {
+        let document = serde_json::json!(r#"[{"a": "\\"}, {"b": "\""}]"#).to_string();
+        assert_eq!(footprint(document.as_bytes()), 4 * document.len());
+        assert!(footprint(br#""\\"{"#) > 1_800);
+    }
 }

@@ -8,6 +8,8 @@ use std::time::Duration;
 use kotoba_gateway::cypher::{Failure, Session, code};
 use tokio::time::{Instant, sleep};
 
+use crate::services::bolt::options::TransactionOptions;
+
 const IDLE_WITHIN: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 /// These transactions outlive their connections, so the share of a connection does not bound them. Each user may leave so many waiting.
@@ -19,8 +21,8 @@ pub(super) struct Open {
     pub session: Session,
     /// The normal name of the database in the path of the first request.
     pub database: String,
-    /// The user that the first request has named to act as.
-    pub impersonated: Option<String>,
+    /// The options of the first request.
+    pub options: TransactionOptions,
 }
 
 /// By user, database and id.

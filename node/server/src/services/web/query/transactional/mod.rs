@@ -11,7 +11,7 @@ use std::sync::{Arc, LazyLock};
 
 use axum::Router;
 use axum::extract::{Path, Request, State};
-use axum::http::{StatusCode, header};
+use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodRouter, post};
 use kotoba_cypher::{Cell, Counters, Description};
@@ -22,11 +22,13 @@ use serde_json::json;
 
 use self::encode::{Datum, Graph, Nodes};
 use self::request::Wanted;
-use super::answer::{Answer, notification};
+use super::answer::notification;
 use super::encode::Encoded;
 use super::json::Format;
+use super::media::Media;
+use super::outbox::{Outbox, deliver};
 use super::transactions::NOT_FOUND;
-use super::{Action, Entered, Named, PAGE_ROWS, acting_user, enter, preflight};
+use super::{Action, Entered, Named, PAGE_ROWS, apply_options, enter, preflight};
 use crate::access::Caller;
 use crate::services::bolt::metadata;
 use crate::services::web::{Web, base_url};
@@ -36,7 +38,13 @@ const METHOD: &str = "TransactionalApi";
 const MAX_NOTIFICATIONS: usize = 100;
 
 pub fn routes() -> Router<Web> {
-    let handler = |action| move |State(web), Path(named), request| respond(web, action, named, request);
+    let handler = |action| {
+        move |State(web), Path(named), request| {
+            deliver(web, request, move |web, request, outbox| {
+                respond(web, action, named, request, outbox)
+            })
+        }
+    };
     let route = |action| -> MethodRouter<Web> { post(handler(action)).options(preflight) };
     Router::new()
         .route("/db/{database}/tx", route(Action::Begin))
@@ -54,33 +62,40 @@ fn new_transaction_id() -> String {
     (NEXT.fetch_add(1, Ordering::Relaxed) & i32::MAX.cast_unsigned()).to_string()
 }
 
-async fn respond(web: Web, action: Action, named: Named, mut request: Request) -> Response {
-    let _under_way = (web.metrics.requests.begin(METHOD), web.requests.token());
+async fn respond(web: Web, action: Action, named: Named, mut request: Request, mut outbox: Outbox) {
+    let _under_way = web.metrics.requests.begin(METHOD);
     let Entered {
         caller,
         client,
         mut open,
     } = match enter(&web, &named, &mut request).await {
         Ok(entered) => entered,
-        Err(failure) => return refuse(&web, &failure),
+        Err(failure) => return outbox.replace(refuse(&web, &failure)),
     };
     let id = named.transaction.unwrap_or_else(new_transaction_id);
     let url = format!("{}/db/{}/tx/{id}", base_url(&request), named.database);
-    let admission = &web.process.admission;
-    let mut results = Results::new(Answer::new(Format::Plain, client, admission.buffers.clone()));
+    outbox.client = client;
+    outbox
+        .headers
+        .insert(header::CONTENT_TYPE, HeaderValue::from_static(Media::PLAIN.name));
+    if action == Action::Begin {
+        outbox.status = StatusCode::CREATED;
+        outbox
+            .headers
+            .extend(url.parse::<HeaderValue>().map(|url| (header::LOCATION, url)));
+    }
+    let mut results = Results::new(outbox);
     let options = request::options(&request);
     let performed = async {
         if action == Action::Rollback {
             return Ok(());
         }
-        let options = Options {
-            wants_notifications: true,
-            ..options?
-        };
-        let mut asked = super::request::read(request, client, admission, request::decode).await?;
+        let options = options?;
+        let mut asked = super::request::read(request, client, &web.process.admission, request::decode).await?;
+        let (acting, options) = apply_options(&web, action, &caller, &mut open, options).await?;
         let mut runner = Runner {
             web: &web,
-            acting: Arc::new(acting_user(&web, &caller, open.impersonated.as_deref())?),
+            acting: Arc::new(acting),
             session: &mut open.session,
             options,
         };
@@ -89,20 +104,25 @@ async fn respond(web: Web, action: Action, named: Named, mut request: Request) -
             .await
     };
     let failure = performed.await.err();
-    let mut answer = results.finish(&web, failure.as_ref());
+    let mut outbox = results.finish(&web, failure.as_ref());
     if !matches!(action, Action::Run | Action::Rollback) {
-        answer.add("commit", format!("{url}/commit").into());
+        add(&mut outbox, "commit", format!("{url}/commit").into());
     }
-    // Otherwise the session is dropped, which rolls back what it has not committed.
     if matches!(action, Action::Begin | Action::Continue) && failure.is_none() {
         let expires = web.transactions.keep(caller.name(), &id, open);
         let expires = expires.strftime("%a, %-d %b %Y %H:%M:%S GMT").to_string();
-        answer.add("transaction", json!({"expires": expires}));
+        add(&mut outbox, "transaction", json!({"expires": expires}));
+    } else {
+        // This rolls back what the session has not committed, before the client hears of it.
+        drop(open);
     }
-    match action {
-        Action::Begin => (StatusCode::CREATED, [(header::LOCATION, url)], answer).into_response(),
-        Action::Run | Action::Continue | Action::Commit | Action::Rollback => (StatusCode::OK, answer).into_response(),
-    }
+    outbox.push("}");
+    outbox.finish().await;
+}
+
+/// Adds one of the entries that follow the results.
+fn add(outbox: &mut Outbox, key: &str, value: serde_json::Value) {
+    outbox.push(&format!(r#","{key}":{value}"#));
 }
 
 fn errors(web: &Web, failure: Option<&Failure>) -> serde_json::Value {
@@ -117,59 +137,56 @@ fn refuse(web: &Web, failure: &Failure) -> Response {
         _ => StatusCode::SERVICE_UNAVAILABLE,
     };
     let body = json!({"results": [], "errors": errors(web, Some(failure))});
-    (
-        status,
-        [(header::CONTENT_TYPE, Format::Plain.media_type())],
-        body.to_string(),
-    )
-        .into_response()
+    (status, [(header::CONTENT_TYPE, Media::PLAIN.name)], body.to_string()).into_response()
 }
 
 /// An answer whose list of results is still open.
 struct Results {
-    answer: Answer,
+    outbox: Outbox,
     notifications: Vec<serde_json::Value>,
     bookmark: Option<Timestamp>,
 }
 
 impl Results {
-    fn new(mut answer: Answer) -> Self {
-        answer.element(r#""results":["#);
+    fn new(mut outbox: Outbox) -> Self {
+        outbox.push(r#"{"results":["#);
         Results {
-            answer,
+            outbox,
             notifications: Vec::new(),
             bookmark: None,
         }
     }
 
-    fn add_summary(&mut self, summary: Summary, wanted: Wanted) -> Result<(), Failure> {
-        if wanted.stats {
-            self.answer.add("stats", stats(&summary.counters));
-        }
-        if let Some(description) = &summary.description {
-            let mut root = operator(description);
-            root["string-representation"] = description.table().into();
-            self.answer.add("plan", json!({"root": root}));
-        }
+    async fn add_summary(&mut self, summary: Summary, wanted: Wanted) -> Result<(), Failure> {
         self.notifications
             .extend(summary.notifications.iter().map(notification));
         self.notifications.truncate(MAX_NOTIFICATIONS);
         self.bookmark = summary.bookmark;
-        self.answer.check_size()
+        if wanted.stats {
+            self.outbox
+                .append(r#","stats":"#, &stats(&summary.counters), "")
+                .await?;
+        }
+        if let Some(description) = &summary.description {
+            let mut root = operator(description);
+            root["string-representation"] = description.table().into();
+            self.outbox.append(r#","plan":{"root":"#, &root, "}").await?;
+        }
+        Ok(())
     }
 
-    fn finish(mut self, web: &Web, failure: Option<&Failure>) -> Answer {
-        self.answer.close("]");
+    fn finish(self, web: &Web, failure: Option<&Failure>) -> Outbox {
+        let mut outbox = self.outbox;
+        outbox.push("]");
         if !self.notifications.is_empty() {
-            self.answer.add("notifications", self.notifications.into());
+            add(&mut outbox, "notifications", self.notifications.into());
         }
-        self.answer.add("errors", errors(web, failure));
+        add(&mut outbox, "errors", errors(web, failure));
         if let Some(at) = self.bookmark {
             let bookmark = metadata::bookmark(at);
-            self.answer
-                .add("lastBookmarks", json!([Encoded(Format::Plain, &bookmark)]));
+            add(&mut outbox, "lastBookmarks", json!([Encoded(Format::Plain, &bookmark)]));
         }
-        self.answer
+        outbox
     }
 }
 
@@ -189,21 +206,20 @@ impl Runner<'_> {
     ) -> Result<(), Failure> {
         // A statement that is its own transaction is repeated after a conflict, and may have CALL IN TRANSACTIONS.
         let is_alone = action == Action::Run && matches!(statements.as_slice(), [(_, Wanted { graph: false, .. })]);
-        if action == Action::Begin {
-            self.web.transactions.check_room(self.acting.name())?;
-        }
         if matches!(action, Action::Begin | Action::Run) && !is_alone {
             self.session.begin(self.options, &*self.acting)?;
         }
         for (statement, wanted) in statements {
             let (number, columns) = self.session.run(statement, self.options, self.acting.clone()).await?;
-            results
-                .answer
-                .element(&format!(r#"{{"columns":{},"data":["#, json!(columns)));
-            let summary = self.write_rows(number, wanted, &mut results.answer).await;
-            results.answer.close("]");
-            let added = summary.and_then(|summary| results.add_summary(summary, wanted));
-            results.answer.close("}");
+            let before = format!(r#"{}{{"columns":"#, results.outbox.separator());
+            results.outbox.append(&before, &columns, r#","data":["#).await?;
+            let summary = self.write_rows(number, wanted, &mut results.outbox).await;
+            results.outbox.push("]");
+            let added = match summary {
+                Ok(summary) => results.add_summary(summary, wanted).await,
+                Err(failure) => Err(failure),
+            };
+            results.outbox.push("}");
             added?;
         }
         if matches!(action, Action::Commit | Action::Run) && !is_alone {
@@ -212,13 +228,15 @@ impl Runner<'_> {
         Ok(())
     }
 
-    async fn write_rows(&mut self, number: u64, wanted: Wanted, answer: &mut Answer) -> Result<Summary, Failure> {
+    async fn write_rows(&mut self, number: u64, wanted: Wanted, outbox: &mut Outbox) -> Result<Summary, Failure> {
         loop {
             let page = self.session.pull(Some(number), PAGE_ROWS).await?;
             self.web.metrics.requests.query_rows.inc_by(page.rows.len() as u64);
             let ends = &self.missing_ends(if wanted.graph { &page.rows } else { &[] }).await?;
             for row in &page.rows {
-                answer.row(&Datum { row, wanted, ends })?;
+                outbox
+                    .append(outbox.separator(), &Datum { row, wanted, ends }, "")
+                    .await?;
             }
             tokio::task::yield_now().await;
             if let Some(summary) = page.summary {

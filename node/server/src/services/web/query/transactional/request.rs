@@ -5,12 +5,15 @@ use std::collections::BTreeMap;
 use axum::extract::Request;
 use axum::http::{HeaderName, header};
 use kotoba_gateway::admission::Grant;
-use kotoba_gateway::cypher::{Failure, Options, Statement};
+use kotoba_gateway::cypher::{Failure, Statement};
 use kotoba_graph::limits::shortened;
 use serde::Deserialize;
 
 use super::super::json::Format;
-use super::super::request::{self, invalid};
+use super::super::request;
+use crate::services::bolt::fields::invalid;
+use crate::services::bolt::metadata::latest_bookmark;
+use crate::services::bolt::options::{TransactionOptions, timeout_of};
 use crate::services::web::text;
 
 const INVALID_FORMAT: &str = "Neo.ClientError.Request.InvalidFormat";
@@ -43,7 +46,12 @@ pub struct Wanted {
     pub stats: bool,
 }
 
-pub fn decode(body: &[u8], _: Format, grant: Option<Grant>) -> Result<Asked, Failure> {
+pub fn decode(body: &[u8], format: Format, grant: Option<Grant>) -> Result<Asked, Failure> {
+    if format != Format::Plain {
+        return Err(invalid(
+            "this API takes no typed JSON: send application/json, or use the Query API",
+        ));
+    }
     let fields = request::fields(body, Format::Plain);
     let Body { statements } = fields.map_err(|failure| Failure::new(INVALID_FORMAT, failure.message))?;
     let bytes = body.len() / statements.len().max(1);
@@ -68,7 +76,7 @@ pub fn decode(body: &[u8], _: Format, grant: Option<Grant>) -> Result<Asked, Fai
         wanted.row |= !wanted.graph;
         let statement = Statement {
             text: fields.statement,
-            parameters: request::parameters(fields.parameters, Format::Plain)?,
+            parameters: request::values("parameter", fields.parameters, Format::Plain)?,
             bytes,
         };
         Ok((statement, wanted))
@@ -79,7 +87,7 @@ pub fn decode(body: &[u8], _: Format, grant: Option<Grant>) -> Result<Asked, Fai
     })
 }
 
-pub fn options(request: &Request) -> Result<Options, Failure> {
+pub fn options(request: &Request) -> Result<TransactionOptions, Failure> {
     let accepted = text(request, header::ACCEPT);
     if accepted.contains("jolt") && !accepted.contains("application/json") {
         return Err(invalid(
@@ -87,10 +95,15 @@ pub fn options(request: &Request) -> Result<Options, Failure> {
         ));
     }
     let named = |name| Some(text(request, HeaderName::from_static(name))).filter(|value| !value.is_empty());
-    let bookmarks = serde_json::from_str(named("bookmarks").unwrap_or("[]"));
+    let bookmarks = serde_json::from_str::<Vec<String>>(named("bookmarks").unwrap_or("[]"));
     let bookmarks = bookmarks.map_err(|_| invalid("the header Bookmarks must be a JSON list of strings"))?;
     let timeout_ms = named("max-execution-time").unwrap_or("0").parse();
     let timeout_ms =
         timeout_ms.map_err(|_| invalid("the header max-execution-time must be a number of milliseconds"))?;
-    request::options(named("access-mode"), bookmarks, timeout_ms)
+    Ok(TransactionOptions {
+        is_read_only: request::is_read_only(named("access-mode"))?,
+        bookmark: latest_bookmark(&bookmarks)?,
+        timeout: timeout_of(timeout_ms),
+        ..TransactionOptions::default()
+    })
 }

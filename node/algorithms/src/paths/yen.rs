@@ -2,7 +2,8 @@
 
 use fixedbitset::FixedBitSet;
 
-use super::{Dijkstra, Path, PathTree};
+use super::dijkstra::Search;
+use super::{Dijkstra, Path};
 use crate::graph::{Adjacency, Shape};
 use crate::{Algorithm, Cancelled, Job, Node};
 
@@ -25,11 +26,11 @@ impl Algorithm for Yen {
     /// A path may have every node.
     fn memory(&self, shape: Shape, _: usize) -> usize {
         let paths = self.k.saturating_add(3).saturating_mul(20 * shape.nodes + 512);
-        paths.saturating_add(shape.nodes * (1 + PathTree::BYTES_OF_A_NODE))
+        paths.saturating_add(shape.nodes * (1 + Search::BYTES_OF_A_NODE))
     }
 
     fn run(&self, graph: &Adjacency, job: &Job) -> Result<Vec<Path>, Cancelled> {
-        let mut tree = PathTree::new(graph.node_count());
+        let mut search = Search::new(graph.node_count());
         let mut is_before_spur = FixedBitSet::with_capacity(graph.node_count());
         let targets = &[self.target];
         let from = |source| Dijkstra {
@@ -38,10 +39,15 @@ impl Algorithm for Yen {
             estimate: None,
         };
         job.alone(|worker| {
-            tree.grow(graph, worker, &from(self.source), |_, _| true)?;
+            search.grow(graph, worker, &from(self.source), |_, _| true)?;
             let mut found: Vec<Path> = Vec::new();
             // The cheapest comes last. No more are kept than can still be needed.
-            let mut candidates = Vec::from_iter(tree.path_to(self.target).map(|path| Candidate { path, deviation: 0 }));
+            let mut candidates = Vec::from_iter(
+                search
+                    .tree
+                    .path_to(self.target)
+                    .map(|path| Candidate { path, deviation: 0 }),
+            );
             while let Some(Candidate { path, deviation }) = candidates.pop() {
                 found.push(path);
                 job.report(found.len(), self.k);
@@ -59,8 +65,8 @@ impl Algorithm for Yen {
                     let taken = Vec::from_iter(siblings.map(|other| other.relationships[spur]));
                     let may_follow =
                         |position, target| !is_before_spur.contains(target as usize) && !taken.contains(&position);
-                    tree.grow(graph, worker, &from(last.nodes[spur]), may_follow)?;
-                    if let Some(rest) = tree.path_to(self.target) {
+                    search.grow(graph, worker, &from(last.nodes[spur]), may_follow)?;
+                    if let Some(rest) = search.tree.path_to(self.target) {
                         let path = joined(last, spur, &rest);
                         let place = candidates.partition_point(|other| other.path.total_cost() > path.total_cost());
                         candidates.insert(place, Candidate { path, deviation: spur });

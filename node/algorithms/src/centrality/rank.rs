@@ -46,7 +46,7 @@ fn weighted_degrees(graph: &Adjacency, job: &Job) -> Result<Vec<f64>, Cancelled>
 }
 
 /// Sets what each node receives, if each node sends its share along every relationship.
-fn receive(incoming: &Adjacency, job: &Job, shares: &[f64], received: &mut [f64]) -> Result<(), Cancelled> {
+pub(super) fn receive(incoming: &Adjacency, job: &Job, shares: &[f64], received: &mut [f64]) -> Result<(), Cancelled> {
     job.fill(received, |worker, node| {
         worker.spend(incoming.degree(node))?;
         let mut sum = 0.0;
@@ -55,7 +55,7 @@ fn receive(incoming: &Adjacency, job: &Job, shares: &[f64], received: &mut [f64]
     })
 }
 
-fn share(amount: f64, degree: f64) -> f64 {
+pub(super) fn share(amount: f64, degree: f64) -> f64 {
     if degree > 0.0 { amount / degree } else { 0.0 }
 }
 

@@ -2,11 +2,11 @@
 
 use fixedbitset::FixedBitSet;
 
-use super::Community;
 use super::tally::Tally;
+use super::{Community, both_directions};
 use crate::graph::{Adjacency, RowFiller};
 use crate::job::Worker;
-use crate::{Cancelled, NO_NODE, Node};
+use crate::{Cancelled, Job, NO_NODE, Node};
 
 pub(super) struct Level {
     /// A directed graph has a second adjacency for its incoming relationships.
@@ -18,6 +18,13 @@ pub(super) struct Level {
     /// The factor of the weight that is expected by chance. A greater one gives smaller communities.
     resolution: f64,
     pub communities: Vec<Community>,
+}
+
+/// How the moving of nodes has ended.
+pub struct Sweeps {
+    pub count: usize,
+    /// Whether the last sweep has gained less than the tolerance.
+    pub has_converged: bool,
 }
 
 /// The communities of all levels. They keep their numbers from one level to the next.
@@ -78,10 +85,7 @@ impl Level {
         resolution: f64,
         communities: Vec<Community>,
     ) -> Result<Self, Cancelled> {
-        let mut adjacencies = vec![graph.clone()];
-        if !graph.shape().is_undirected {
-            adjacencies.push(graph.reversed(worker)?);
-        }
+        let adjacencies = both_directions(graph, worker)?;
         let mut volumes = vec![0.0; graph.node_count()];
         for node in graph.nodes() {
             worker.spend(graph.degree(node))?;
@@ -127,14 +131,20 @@ impl Level {
     pub fn move_nodes(
         &mut self,
         worker: &mut Worker,
+        job: &Job,
         partition: &mut Partition,
-        sweeps: usize,
+        max_sweeps: usize,
         tolerance: f64,
-    ) -> Result<(), Cancelled> {
+    ) -> Result<Sweeps, Cancelled> {
         partition.recount(self, worker)?;
         let mut is_due = FixedBitSet::with_capacity(self.volumes.len());
         is_due.insert_range(..);
-        for _ in 0..sweeps {
+        let mut sweeps = Sweeps {
+            count: 0,
+            has_converged: false,
+        };
+        while sweeps.count < max_sweeps && !sweeps.has_converged {
+            job.report(sweeps.count, max_sweeps);
             let mut gain = 0.0;
             for node in self.nodes() {
                 worker.spend(0)?;
@@ -152,11 +162,10 @@ impl Level {
                 }
                 is_due.remove(node as usize);
             }
-            if 2.0 * gain <= tolerance * self.total {
-                break;
-            }
+            sweeps.count += 1;
+            sweeps.has_converged = 2.0 * gain <= tolerance * self.total;
         }
-        Ok(())
+        Ok(sweeps)
     }
 
     /// Returns the gain if the node has moved.

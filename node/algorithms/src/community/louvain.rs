@@ -53,7 +53,7 @@ impl Algorithm for Louvain<'_> {
             let mut node_in_level = Vec::from_iter(graph.nodes());
             for number in 0..self.max_levels {
                 job.begin_stage(number, self.max_levels);
-                level.move_nodes(worker, &mut partition, self.max_iterations, self.tolerance)?;
+                level.move_nodes(worker, job, &mut partition, self.max_iterations, self.tolerance)?;
                 let modularity = level.modularity(worker, &partition)?;
                 let gain = hierarchy.modularities.last().map(|before| modularity - before);
                 hierarchy.has_converged = gain.is_some_and(|gain| gain < self.tolerance);

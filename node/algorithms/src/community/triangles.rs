@@ -6,6 +6,7 @@ use std::sync::atomic::AtomicI64;
 use std::sync::atomic::Ordering::Relaxed;
 
 use crate::graph::{Adjacency, Shape};
+use crate::job::Worker;
 use crate::{Algorithm, Cancelled, Job, Node};
 
 /// Gives each node the number of its triangles. Parallel relationships count once.
@@ -23,9 +24,7 @@ impl Algorithm for TriangleCount {
 
     fn run(&self, graph: &Adjacency, job: &Job) -> Result<Vec<i64>, Cancelled> {
         let nodes = graph.node_count();
-        let rank = |node: Node| (graph.degree(node), node);
-        let is_upward = |source, target| rank(source) < rank(target) && graph.degree(target) <= self.max_degree;
-        let upward = job.alone(|worker| graph.unweighted().filtered(worker, is_upward))?;
+        let upward = job.alone(|worker| upward(graph, worker, self.max_degree))?;
         let initial = |node| AtomicI64::new(-i64::from(graph.degree(node) > self.max_degree));
         let counts = Vec::from_iter(graph.nodes().map(initial));
         let add = |node: Node, count: u32| {
@@ -58,6 +57,13 @@ impl Algorithm for TriangleCount {
         })?;
         Ok(counts.into_iter().map(AtomicI64::into_inner).collect())
     }
+}
+
+/// Returns the relationships that lead to a node with a greater degree, unless that exceeds `max_degree`.
+pub(super) fn upward(graph: &Adjacency, worker: &mut Worker, max_degree: usize) -> Result<Adjacency, Cancelled> {
+    let rank = |node: Node| (graph.degree(node), node);
+    let is_upward = |source, target| rank(source) < rank(target) && graph.degree(target) <= max_degree;
+    graph.unweighted().filtered(worker, is_upward)
 }
 
 /// Returns the share of the pairs of a node's neighbours that are connected. A node with a loop is its own neighbour.

@@ -1,20 +1,22 @@
 //! The algorithms that put each node into a community, a component or a cluster.
 
 use fixedbitset::FixedBitSet;
-use kotoba_algorithms::Algorithm;
 use kotoba_algorithms::community::{
-    Community, KMeans, LabelPropagation, Louvain, Refinement, Silhouettes, Start, StrongComponents, WeakComponents,
+    Colouring, Community, KMeans, LabelPropagation, LocalMoving, Louvain, MaxCut, Refinement, Silhouettes,
+    SpeakerListener, Start, StrongComponents, WeakComponents,
 };
+use kotoba_algorithms::{Algorithm, Node};
 use kotoba_graph::value::Value;
 
 use super::run::Run;
 use super::{Mode, Outcome, refuse};
 use crate::distribution;
 use crate::fields::list;
-use crate::options::{ABOVE_ZERO, POSITIVE, elements, float};
+use crate::options::{ABOVE_ZERO, NOT_NEGATIVE, POSITIVE, elements, float};
 use crate::projection::{Cell, Column};
 
 const MAX_LEVELS: usize = 1_000;
+const DEFAULT_BATCH_SIZE: usize = 10_000;
 
 /// The names of the outputs and options of an algorithm.
 struct Words {
@@ -42,6 +44,8 @@ pub struct Seeds {
     pub communities: Vec<Community>,
     /// The value of each community. They ascend. A node without a value has a community of its own, with a greater value.
     pub values: Vec<i64>,
+    /// The number of values that the property has given. They come first.
+    pub given_count: usize,
 }
 
 /// How the communities of a result are shown.
@@ -73,7 +77,11 @@ impl Seeds {
             }) as Community
         };
         let communities = given.iter().map(&mut community_of).collect();
-        Seeds { communities, values }
+        Seeds {
+            communities,
+            values,
+            given_count: known,
+        }
     }
 
     /// A community that an algorithm has added gets a value beyond all others.
@@ -94,6 +102,15 @@ impl Naming {
             }
             seeds = Some(Seeds::read(run, "Seed property", &property)?);
         }
+        Ok(Naming {
+            seeds,
+            is_consecutive,
+            ..Naming::read_least_size(run, words)?
+        })
+    }
+
+    /// This is for an algorithm that has neither seeds nor the option `consecutiveIds`.
+    fn read_least_size(run: &mut Run, words: Words) -> Outcome<Self> {
         let option = words
             .least_size
             .filter(|_| matches!(run.mode, Mode::Stream | Mode::Write));
@@ -102,8 +119,8 @@ impl Naming {
             .transpose()?;
         Ok(Naming {
             words,
-            seeds,
-            is_consecutive,
+            seeds: None,
+            is_consecutive: false,
             least_size: least_size.flatten().unwrap_or(1),
         })
     }
@@ -125,7 +142,8 @@ impl Naming {
         communities: &[Community],
         id_of: impl Fn(Community) -> i64,
     ) -> Outcome<(Column, FixedBitSet)> {
-        let mut sizes = vec![0_u32; communities.len()];
+        let count = communities.iter().max().map_or(0, |last| *last as usize + 1);
+        let mut sizes = vec![0_u32; count];
         communities.iter().for_each(|community| sizes[*community as usize] += 1);
         let used = || sizes.iter().filter(|size| **size > 0);
         run.note(self.words.count, used().count());
@@ -297,6 +315,83 @@ fn optimize_modularity(
         );
     }
     run.give_nodes(columns, Some(&shown))
+}
+
+/// One thread moves the nodes, so the size of a thread's batches has no effect.
+pub fn local_moving(mut run: Run) -> Outcome {
+    run.read_weight()?;
+    run.options.count("batchSize", DEFAULT_BATCH_SIZE, NOT_NEGATIVE)?;
+    let naming = Naming::read(&mut run, OF_COMMUNITIES, true)?;
+    if naming
+        .seeds
+        .iter()
+        .any(|seeds| seeds.values.first().is_some_and(|least| *least < 0))
+    {
+        return refuse("Seeded values should be non-negative.");
+    }
+    let algorithm = LocalMoving {
+        max_iterations: run.options.count("maxIterations", 10, POSITIVE)?,
+        tolerance: run.options.float("tolerance", 1e-4, 0.0..)?,
+        seeds: naming.seeds(),
+    };
+    let moved = run.compute(&algorithm)?;
+    run.note("nodes", moved.communities.len());
+    run.note("ranIterations", moved.sweeps.count);
+    run.note("didConverge", moved.sweeps.has_converged);
+    run.note("modularity", moved.modularity);
+    naming.give(run, &moved.communities)
+}
+
+/// One iteration always gives a proper colouring, because one thread colours all nodes.
+pub fn colouring(mut run: Run) -> Outcome {
+    run.options.count("maxIterations", 10, POSITIVE)?;
+    run.options.count("batchSize", DEFAULT_BATCH_SIZE, NOT_NEGATIVE)?;
+    let words = Words {
+        id: "color",
+        count: "colorCount",
+        ..OF_COMMUNITIES
+    };
+    let naming = Naming::read_least_size(&mut run, words)?;
+    let colours = run.compute(&Colouring)?;
+    run.note("ranIterations", 1_usize);
+    run.note("didConverge", true);
+    naming.give(run, &colours)
+}
+
+pub fn max_cut(mut run: Run) -> Outcome {
+    run.read_weight()?;
+    let naming = Naming::read_least_size(&mut run, OF_COMMUNITIES)?;
+    let algorithm = MaxCut {
+        k: run.options.count("k", 2, 2..=i8::MAX as usize)? as u8,
+        attempts: run.options.count("iterations", 8, POSITIVE)?,
+        max_shaken: run.options.count("vnsMaxNeighborhoodOrder", 0, NOT_NEGATIVE)?,
+        seed: run.read_seed()?,
+    };
+    let cut = run.compute(&algorithm)?;
+    run.note("cutCost", cut.weight);
+    naming.give(run, &cut.parts)
+}
+
+/// A community has the id of one of the nodes. The procedure has no `randomSeed`, so the seed is always the same.
+pub fn speaker_listener(mut run: Run) -> Outcome {
+    let mut name = run.read_property_options("RANGE")?;
+    if name.is_empty() {
+        name = "communityIds".to_owned();
+    }
+    run.check_new_properties(std::slice::from_ref(&name))?;
+    let algorithm = SpeakerListener {
+        iterations: run.options.required_count("maxIterations", POSITIVE)?,
+        threshold: run.options.float("minAssociationStrength", 0.2, ..)?,
+        seed: 0,
+    };
+    let memberships = run.compute(&algorithm)?;
+    run.note("ranIterations", algorithm.iterations);
+    run.note("didConverge", false);
+    run.reservation
+        .add(8 * memberships.iter().map(<[_]>::len).sum::<usize>())?;
+    let ids = |labels: &[Node]| Cell::Integers(labels.iter().map(|label| run.view.id(*label)).collect());
+    let cells = run.context.job().alone(|_| Ok(memberships.iter().map(ids).collect()))?;
+    run.give_properties(vec![(name, Column::Lists(cells))], None)
 }
 
 pub fn k_means(mut run: Run) -> Outcome {

@@ -13,6 +13,7 @@ mod run;
 mod scaling;
 mod similarity;
 mod structure;
+mod trees;
 
 use kotoba_algorithms::Cancelled;
 
@@ -42,6 +43,8 @@ enum Mode {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Product {
     NodeProperty,
+    /// Properties of nodes that the algorithm names. The caller need not give a name.
+    NamedProperties,
     /// Relationships with one property, which the caller names.
     WeightedRelationships,
     Relationships,
@@ -60,15 +63,26 @@ const ALGORITHMS: &[(&str, Product, Function)] = &[
         Product::NodeProperty,
         structure::articulation_points,
     ),
+    ("bellmanFord", Product::Relationships, paths::bellman_ford),
     ("betweenness", Product::NodeProperty, centrality::betweenness),
     ("bfs", Product::Relationships, paths::breadth_first),
     ("bridges", Product::Relationships, structure::bridges),
     ("closeness", Product::NodeProperty, centrality::closeness),
     ("closeness.harmonic", Product::NodeProperty, centrality::harmonic),
+    ("conductance", Product::NodeProperty, structure::conductance),
+    ("dag.longestPath", Product::Relationships, paths::longest_paths),
+    ("dag.topologicalSort", Product::NodeProperty, paths::topological_sort),
     ("degree", Product::NodeProperty, centrality::degree),
     ("dfs", Product::Relationships, paths::depth_first),
     ("eigenvector", Product::NodeProperty, centrality::eigenvector),
     ("fastRP", Product::NodeProperty, embedding::fast_rp),
+    ("hits", Product::NamedProperties, centrality::hits),
+    (
+        "influenceMaximization.celf",
+        Product::NodeProperty,
+        centrality::influence,
+    ),
+    ("k1coloring", Product::NodeProperty, community::colouring),
     ("kcore", Product::NodeProperty, structure::cores),
     ("kmeans", Product::NodeProperty, community::k_means),
     ("knn", Product::WeightedRelationships, similarity::nearest_neighbours),
@@ -77,6 +91,7 @@ const ALGORITHMS: &[(&str, Product, Function)] = &[
         Product::WeightedRelationships,
         similarity::nearest_neighbours,
     ),
+    ("kSpanningTree", Product::NodeProperty, trees::k_spanning_tree),
     ("labelPropagation", Product::NodeProperty, community::label_propagation),
     ("leiden", Product::NodeProperty, community::leiden),
     (
@@ -85,7 +100,9 @@ const ALGORITHMS: &[(&str, Product, Function)] = &[
         structure::clustering_coefficients,
     ),
     ("louvain", Product::NodeProperty, community::louvain),
+    ("maxkcut", Product::NodeProperty, community::max_cut),
     ("modularity", Product::NodeProperty, structure::modularity),
+    ("modularityOptimization", Product::NodeProperty, community::local_moving),
     ("node2vec", Product::NodeProperty, embedding::node2vec),
     (
         "nodeSimilarity",
@@ -98,14 +115,22 @@ const ALGORITHMS: &[(&str, Product, Function)] = &[
         similarity::of_neighbourhoods,
     ),
     ("pageRank", Product::NodeProperty, centrality::page_rank),
+    (
+        "prizeSteinerTree",
+        Product::WeightedRelationships,
+        trees::prize_steiner_tree,
+    ),
     ("randomWalk", Product::NodeProperty, embedding::random_walks),
     ("scaleProperties", Product::NodeProperty, scaling::scale_properties),
     ("scc", Product::NodeProperty, community::strong_components),
     ("shortestPath.astar", Product::Relationships, paths::a_star),
     ("shortestPath.dijkstra", Product::Relationships, paths::dijkstra),
     ("shortestPath.yens", Product::Relationships, paths::yen),
-    ("spanningTree", Product::WeightedRelationships, paths::spanning_tree),
+    ("sllpa", Product::NamedProperties, community::speaker_listener),
+    ("spanningTree", Product::WeightedRelationships, trees::spanning_tree),
+    ("steinerTree", Product::WeightedRelationships, trees::steiner_tree),
     ("triangleCount", Product::NodeProperty, structure::triangles),
+    ("triangles", Product::Relationships, structure::triangle_list),
     ("wcc", Product::NodeProperty, community::weak_components),
 ];
 
@@ -121,7 +146,9 @@ pub fn run(context: &Context) -> Result<Page> {
     let procedure = context.call.procedure.as_str();
     let estimated = procedure.strip_suffix(".estimate");
     let find = || {
-        let (name, mode) = estimated.unwrap_or(procedure).strip_prefix("gds.")?.rsplit_once('.')?;
+        let name = estimated.unwrap_or(procedure).strip_prefix("gds.")?;
+        // The name `gds.triangles` has no mode.
+        let (name, mode) = name.rsplit_once('.').unwrap_or((name, "stream"));
         let (_, mode) = MODES.into_iter().find(|(word, _)| *word == mode)?;
         let (_, product, function) = ALGORITHMS.iter().find(|(own, ..)| *own == name)?;
         Some((mode, *product, function))

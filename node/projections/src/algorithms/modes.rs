@@ -8,16 +8,18 @@ use kotoba_graph::value::Value;
 
 use super::run::Run;
 use super::{Mode, Outcome};
-use crate::fields::{IntoValue, list};
+use crate::fields::{Fields, IntoValue, list};
 use crate::memory::{Part, Reservation};
-use crate::options::float;
+use crate::options::{checked_name, float, integer, word};
 use crate::projection::{Column, Merge, NodeProperty, RelationshipProperty, TypeDraft, bytes_of_names};
 
-/// The properties that the mode `write` gives to the relationship of a path, beside its total cost.
+/// What is shown of a path beside its total cost. The mode `write` can give its nodes and costs to its relationship.
 #[derive(Clone, Copy, Default)]
 pub struct PathProperties {
     has_nodes: bool,
     has_costs: bool,
+    /// The paths are negative cycles, as the mode `stream` says.
+    pub are_negative_cycles: bool,
 }
 
 impl PathProperties {
@@ -33,66 +35,125 @@ impl Run<'_> {
 
     /// The mode `stream` gives all columns, and the others use the first. If `shown` is given, `stream` and `write` use only
     /// those nodes.
-    pub fn give_nodes(mut self, mut columns: Vec<(&str, Column)>, shown: Option<&FixedBitSet>) -> Outcome {
+    pub fn give_nodes(self, mut columns: Vec<(&str, Column)>, shown: Option<&FixedBitSet>) -> Outcome {
+        if self.mode != Mode::Stream {
+            columns.truncate(1);
+            let columns = columns.into_iter().map(|(_, column)| column);
+            let properties = self.new_property.clone().into_iter().zip(columns).collect();
+            return self.give_properties(properties, shown);
+        }
+        let names = Vec::from_iter(["nodeId"].into_iter().chain(columns.iter().map(|(name, _)| *name)));
+        let row = |node: Node| {
+            let values = columns.iter().map(|(_, column)| column.value(node as usize));
+            [Value::Integer(self.view.id(node))].into_iter().chain(values).collect()
+        };
+        Ok(self.context.give_rows(&names, self.shown_nodes(shown).map(row))?)
+    }
+
+    fn shown_nodes(&self, shown: Option<&FixedBitSet>) -> impl Iterator<Item = Node> {
+        let is_shown = move |node: &Node| shown.is_none_or(|shown| shown.contains(*node as usize));
+        self.view.nodes().filter(is_shown)
+    }
+
+    /// Reads the options that an algorithm which names its properties has in every mode.
+    ///
+    /// Returns `mutateProperty` or `writeProperty`, whichever belongs to the mode. By default, it is empty.
+    pub fn read_property_options(&mut self, partitioning: &str) -> Outcome<String> {
+        self.read_weight()?;
+        let options = &mut self.options;
+        let given = options.take_or("partitioning", partitioning);
+        let (partitioning, ()) = word("partitioning", &given, &[("AUTO", ()), ("DEGREE", ()), ("RANGE", ())])?;
+        options.shown.set("partitioning", partitioning);
+        if self.mode != Mode::Write {
+            let concurrency = options.shown.0.get("concurrency").cloned();
+            integer("writeConcurrency", &options.take_or("writeConcurrency", concurrency))?;
+            options.flag("writeToResultStore", false)?;
+        }
+        let mut own = String::new();
+        for (mode, option) in [(Mode::Mutate, "mutateProperty"), (Mode::Write, "writeProperty")] {
+            let value = options.take_or(option, "");
+            if value != "".into_value() {
+                let name = checked_name(option, &value)?;
+                if mode == self.mode {
+                    own = name;
+                }
+            }
+        }
+        Ok(own)
+    }
+
+    /// Refuses the mode `mutate` before its computation if a property exists already.
+    pub fn check_new_properties(&self, names: &[String]) -> Outcome<()> {
+        for name in names {
+            checked_name("property", &name.into_value())?;
+            if self.mode == Mode::Mutate {
+                self.view.projection.check_new_property(name)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The mode `stream` gives each node a map of the properties. If `shown` is given, `stream` and `write` use only those nodes.
+    pub fn give_properties(mut self, properties: Vec<(String, Column)>, shown: Option<&FixedBitSet>) -> Outcome {
         self.end_phase("postProcessingMillis");
-        let view = &self.view;
-        let nodes = view
-            .nodes()
-            .filter(|node| shown.is_none_or(|shown| shown.contains(*node as usize)));
+        let keys = Vec::from_iter(properties.iter().map(|(name, _)| name.clone()));
+        let values = |node: Node| properties.iter().map(move |(_, column)| column.value(node as usize));
         match self.mode {
             Mode::Stream => {
-                let names = Vec::from_iter(["nodeId"].into_iter().chain(columns.iter().map(|(name, _)| *name)));
                 let row = |node: Node| {
-                    let values = columns.iter().map(|(_, column)| column.value(node as usize));
-                    [Value::Integer(view.id(node))].into_iter().chain(values).collect()
+                    let values = Fields::from_iter(keys.iter().zip(values(node)));
+                    vec![Value::Integer(self.view.id(node)), values.into_value()]
                 };
-                return Ok(self.context.give_rows(&names, nodes.map(row))?);
+                let rows = self.shown_nodes(shown).map(row);
+                return Ok(self.context.give_rows(&["nodeId", "values"], rows)?);
             }
             Mode::Stats => {}
-            Mode::Mutate => {
-                let (_, column) = columns.swap_remove(0);
-                drop(columns);
-                self.add_property(column)?;
-            }
+            Mode::Mutate => self.add_properties(properties)?,
             Mode::Write => {
-                let written = |node: Node| (view.id(node), vec![columns[0].1.value(node as usize)]);
-                self.context
-                    .write_nodes(self.new_property.as_slice(), nodes.map(written))?;
+                let written = |node: Node| (self.view.id(node), values(node).collect());
+                self.context.write_nodes(&keys, self.shown_nodes(shown).map(written))?;
             }
         }
         self.give_summary()
     }
 
-    fn add_property(&mut self, mut column: Column) -> Outcome<()> {
+    /// Adds all properties to the projection, or none.
+    fn add_properties(&mut self, columns: Vec<(String, Column)>) -> Outcome<()> {
         let view = &self.view;
         let host = self.context.host;
-        let mut reservation = std::mem::replace(&mut self.reservation, Reservation::new(host));
-        if view.subset().is_some() {
-            let count = view.projection.ids.len();
-            reservation.set(column.bytes() + column.bytes_for(count))?;
-            let sources = (0..count as Node).map(|original| view.node_at(original).map(|node| node as usize));
-            column = self.context.job().alone(|_| Ok(column.rearranged(sources)))?;
-        }
-        let bytes = column.bytes() + view.labels.len() * bytes_of_names(&self.new_property);
-        let property = NodeProperty {
-            column: Part::new(column, bytes, reservation)?,
-            default: None,
-            is_persistent: false,
-        };
-        let name = self.new_property.clone().unwrap_or_default();
-        self.context.change(&self.key, &view.projection, |projection| {
-            projection.check_new_property(&name)?;
-            for (_, label) in projection
-                .labels
-                .iter_mut()
-                .filter(|(label, _)| view.labels.contains(label))
-            {
-                label.properties.insert(name.clone());
+        let mut bytes_left: usize = columns.iter().map(|(_, column)| column.bytes()).sum();
+        let mut properties = Vec::new();
+        for (name, mut column) in columns {
+            // The memory of the column passes from the job to the projection.
+            bytes_left -= column.bytes();
+            let mut reservation = std::mem::replace(&mut self.reservation, Reservation::of(host, bytes_left)?);
+            if view.subset().is_some() {
+                let count = view.projection.ids.len();
+                reservation.set(column.bytes() + column.bytes_for(count))?;
+                let sources = (0..count as Node).map(|original| view.node_at(original).map(|node| node as usize));
+                column = self.context.job().alone(|_| Ok(column.rearranged(sources)))?;
             }
-            projection.properties.insert(name, property);
+            let bytes = column.bytes() + view.labels.len() * bytes_of_names([&name]);
+            let property = NodeProperty {
+                column: Part::new(column, bytes, reservation)?,
+                default: None,
+                is_persistent: false,
+            };
+            properties.push((name, property));
+        }
+        let written = properties.len() * view.count();
+        self.context.change(&self.key, &view.projection, |projection| {
+            for (name, property) in properties {
+                projection.check_new_property(&name)?;
+                let labels = projection.labels.iter_mut();
+                for (_, label) in labels.filter(|(label, _)| view.labels.contains(label)) {
+                    label.properties.insert(name.clone());
+                }
+                projection.properties.insert(name, property);
+            }
             Ok(())
         })?;
-        self.note("nodePropertiesWritten", self.view.count());
+        self.note("nodePropertiesWritten", written);
         Ok(())
     }
 
@@ -116,6 +177,7 @@ impl Run<'_> {
         Ok(PathProperties {
             has_nodes: self.options.flag("writeNodeIds", false)?,
             has_costs: self.options.flag("writeCosts", false)?,
+            are_negative_cycles: false,
         })
     }
 
@@ -125,11 +187,28 @@ impl Run<'_> {
         let view = self.view.clone();
         let ids = |path: &Path| list(path.nodes.iter().map(|node| view.id(*node)));
         if self.mode == Mode::Stream {
-            let names = ["index", "sourceNode", "targetNode", "totalCost", "nodeIds", "costs"];
+            let names = [
+                "index",
+                "sourceNode",
+                "targetNode",
+                "totalCost",
+                "nodeIds",
+                "costs",
+                "isNegativeCycle",
+            ];
             let row = |(index, path): (usize, Path)| {
                 let [source, target] = ends(&path).map(|node| Value::Integer(view.id(node)));
                 let total = Value::Float(path.total_cost());
-                vec![index.into_value(), source, target, total, ids(&path), list(path.costs)]
+                let is_cycle = properties.are_negative_cycles.into_value();
+                vec![
+                    index.into_value(),
+                    source,
+                    target,
+                    total,
+                    ids(&path),
+                    list(path.costs),
+                    is_cycle,
+                ]
             };
             return Ok(self.context.give_rows(&names, paths.enumerate().map(row))?);
         }

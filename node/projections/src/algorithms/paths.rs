@@ -1,12 +1,13 @@
-//! The algorithms that find paths and trees.
+//! The algorithms that find paths.
 
-use kotoba_algorithms::paths::{Dijkstra, Estimate, Order, SpanningTree, Traversal, Yen};
+use kotoba_algorithms::paths::{BellmanFord, Dijkstra, Estimate, LongestPaths, Order, PathTree, Traversal, Yen};
 use kotoba_algorithms::{Algorithm, Node, Supervisor};
 use kotoba_graph::value::Value;
 
+use super::modes::PathProperties;
 use super::run::Run;
 use super::{Mode, Outcome, refuse};
-use crate::fields::list;
+use crate::fields::{IntoValue, list};
 use crate::options::{ABOVE_ZERO, POSITIVE, integer};
 
 const EARTH_RADIUS_IN_NAUTICAL_MILES: f64 = 6_371.0 * 0.539_957;
@@ -70,20 +71,71 @@ fn search(mut run: Run, targets: &[Node], estimate: Option<Estimate>, is_by_node
         .reached
         .iter()
         .filter(|node| targets.is_empty() || targets.binary_search(node).is_ok());
+    give_tree(run, properties, &tree, wanted.map(|target| [source, *target]))
+}
+
+/// Gives the paths of a tree with these ends. Their steps are listed only if the statement needs them.
+fn give_tree(run: Run, properties: PathProperties, tree: &PathTree, ends: impl Iterator<Item = [Node; 2]>) -> Outcome {
     let is_used = |output| run.context.uses(output);
-    if properties.needs_steps() || ["nodeIds", "costs", "path"].into_iter().any(is_used) {
-        return run.give_paths(properties, wanted.filter_map(|node| tree.path_to(*node)));
+    if properties.needs_steps() || ["nodeIds", "costs", "path", "route"].into_iter().any(is_used) {
+        return run.give_paths(properties, ends.filter_map(|[_, target]| tree.path_to(target)));
     }
     if run.mode == Mode::Stream {
-        let row = |(index, node): (i64, &Node)| {
-            let [source, target] = [source, *node].map(|node| Value::Integer(run.view.id(node)));
-            vec![Value::Integer(index), source, target, Value::Float(tree.cost_to(*node))]
+        let row = |(index, ends): (i64, [Node; 2])| {
+            let [source, target] = ends.map(|node| Value::Integer(run.view.id(node)));
+            let cost = Value::Float(tree.cost_to(ends[1]));
+            vec![Value::Integer(index), source, target, cost, Value::Boolean(false)]
         };
-        let names = ["index", "sourceNode", "targetNode", "totalCost"];
-        return Ok(run.context.give_rows(&names, (0..).zip(wanted).map(row))?);
+        let names = ["index", "sourceNode", "targetNode", "totalCost", "isNegativeCycle"];
+        return Ok(run.context.give_rows(&names, (0..).zip(ends).map(row))?);
     }
-    let relationships = wanted.map(|node| ([source, *node], vec![Value::Float(tree.cost_to(*node))]));
+    let relationships = ends.map(|ends| (ends, vec![Value::Float(tree.cost_to(ends[1]))]));
     run.give_relationships(&["totalCost".to_owned()], relationships)
+}
+
+/// If the source reaches a negative cycle, the result has such cycles instead of paths. The modes `mutate` and `write` keep
+/// them only on request.
+pub fn bellman_ford(mut run: Run) -> Outcome {
+    run.read_weight()?;
+    let algorithm = BellmanFord {
+        source: run.read_node("sourceNode")?,
+        lists_cycles: match run.mode {
+            Mode::Stream => true,
+            Mode::Stats => false,
+            Mode::Mutate => run.options.flag("mutateNegativeCycles", false)?,
+            Mode::Write => run.options.flag("writeNegativeCycles", false)?,
+        },
+    };
+    let mut properties = run.read_path_properties()?;
+    let (routes, graph) = run.compute_on(&algorithm)?;
+    run.note("containsNegativeCycle", routes.has_negative_cycle());
+    if routes.has_negative_cycle() && algorithm.lists_cycles {
+        properties.are_negative_cycles = true;
+        return run.give_paths(properties, routes.negative_cycles(&graph));
+    }
+    let ends = routes.tree.reached.iter().map(|target| [algorithm.source, *target]);
+    give_tree(run, properties, &routes.tree, ends)
+}
+
+/// The paths come in the order of their last nodes.
+pub fn longest_paths(mut run: Run) -> Outcome {
+    run.read_weight()?;
+    let mut paths = run.compute(&LongestPaths)?;
+    paths.tree.reached.sort_unstable();
+    let targets = paths.tree.reached.iter();
+    let ends = targets.map(|target| [paths.sources[*target as usize], *target]);
+    give_tree(run, PathProperties::default(), &paths.tree, ends)
+}
+
+pub fn topological_sort(mut run: Run) -> Outcome {
+    let shows_distances = run.options.flag("computeMaxDistanceFromSource", false)?;
+    let tree = run.compute(&LongestPaths)?.tree;
+    let row = |node: &Node| {
+        let distance = shows_distances.then(|| tree.cost_to(*node));
+        vec![Value::Integer(run.view.id(*node)), distance.into_value()]
+    };
+    let rows = tree.reached.iter().map(row);
+    Ok(run.context.give_rows(&["nodeId", "maxDistanceFromSource"], rows)?)
 }
 
 pub fn yen(mut run: Run) -> Outcome {
@@ -156,28 +208,4 @@ fn traverse(mut run: Run, order: Order) -> Outcome {
             .give_rows(&["sourceNode", "nodeIds"], std::iter::once(row))?);
     }
     run.give_relationships(&[], visited.windows(2).map(|pair| ([pair[0], pair[1]], Vec::new())))
-}
-
-/// The mode `stream` also gives the source, as its own parent.
-pub fn spanning_tree(mut run: Run) -> Outcome {
-    run.require_undirected("The Spanning Tree algorithm")?;
-    run.read_weight()?;
-    let algorithm = SpanningTree {
-        source: run.read_node("sourceNode")?,
-        is_maximum: run
-            .options
-            .word("objective", &[("minimum", false), ("maximum", true)])?,
-    };
-    let branches = run.compute(&algorithm)?;
-    run.note("effectiveNodeCount", branches.iter().flatten().count());
-    run.note(
-        "totalWeight",
-        branches.iter().flatten().fold(0.0, |sum, branch| sum + branch.weight),
-    );
-    let is_stream = run.mode == Mode::Stream;
-    let pairs = (0..).zip(branches).filter_map(|(node, branch)| {
-        let branch = branch.filter(|_| is_stream || node != algorithm.source)?;
-        Some(([branch.parent, node], branch.weight))
-    });
-    run.give_pairs(["parentId", "nodeId", "weight"], pairs)
 }

@@ -64,6 +64,7 @@ impl<'a> Run<'a> {
             context.get(&context.graph_name()?)?
         };
         let names = match mode {
+            _ if product == Product::NamedProperties => None,
             Mode::Stream | Mode::Stats => None,
             Mode::Mutate => Some(["mutateProperty", "mutateRelationshipType"]),
             Mode::Write => Some(["writeProperty", "writeRelationshipType"]),
@@ -134,13 +135,19 @@ impl<'a> Run<'a> {
         Ok(seed.map_or(self.context.caller.seed, i64::cast_unsigned))
     }
 
+    pub fn require_directed(&self) -> Outcome<()> {
+        let undirected = self.types_that(|shape| shape.is_undirected);
+        if undirected.is_empty() || self.is_estimate {
+            return Ok(());
+        }
+        refuse(format!(
+            "This algorithm requires a directed graph, but the types {} are undirected.",
+            quoted_list(undirected)
+        ))
+    }
+
     pub fn require_undirected(&self, algorithm: &str) -> Outcome<()> {
-        let types = &self.view.projection.types;
-        let directed = Vec::from_iter(
-            self.types
-                .iter()
-                .filter(|name| !types[*name].graph.shape().is_undirected),
-        );
+        let directed = self.types_that(|shape| !shape.is_undirected);
         if directed.is_empty() || self.is_estimate {
             return Ok(());
         }
@@ -149,6 +156,11 @@ impl<'a> Run<'a> {
              types {} are directed: project them with the orientation UNDIRECTED",
             quoted_list(directed)
         ))
+    }
+
+    fn types_that(&self, test: impl Fn(Shape) -> bool) -> Vec<&String> {
+        let types = &self.view.projection.types;
+        Vec::from_iter(self.types.iter().filter(|name| test(types[*name].graph.shape())))
     }
 
     /// Reserves the memory of a computation, and returns its graph. All options must have been read.

@@ -1,6 +1,8 @@
-//! The algorithms that measure how densely nodes are connected: triangles, cores, cuts and modularity.
+//! The algorithms that measure how densely nodes are connected: triangles, cores, cuts, modularity and conductance.
 
-use kotoba_algorithms::community::{Cores, CutSearch, Modularity, TriangleCount, clustering_coefficient};
+use kotoba_algorithms::community::{
+    Conductance, Cores, CutSearch, Modularity, TriangleCount, TriangleList, clustering_coefficient,
+};
 use kotoba_graph::value::Value;
 
 use super::community::Seeds;
@@ -20,6 +22,24 @@ pub fn triangles(mut run: Run) -> Outcome {
         counts.iter().filter(|count| **count > 0).sum::<i64>() / 3,
     );
     run.give_column("triangleCount", Column::Integers(counts))
+}
+
+/// The triangles of each batch are found when those before them have been read.
+pub fn triangle_list(mut run: Run) -> Outcome {
+    run.require_undirected("TriangleCount")?;
+    let max_degree = run.options.count("maxDegree", ANY_DEGREE, 2..=ANY_DEGREE)?;
+    let mut triangles = run.compute(&TriangleList { max_degree })?;
+    let job = run.context.job();
+    let mut cancelled = None;
+    let batches = std::iter::from_fn(|| {
+        let batch = triangles.next_batch(&job).map_err(|error| cancelled = Some(error));
+        batch.ok().filter(|batch| !batch.is_empty())
+    });
+    let rows = batches
+        .flatten()
+        .map(|triangle| triangle.map(|node| Value::Integer(run.view.id(node))).to_vec());
+    let page = run.context.give_rows(&["nodeA", "nodeB", "nodeC"], rows)?;
+    cancelled.map_or(Ok(page), |cancelled| Err(cancelled.into()))
 }
 
 pub fn clustering_coefficients(mut run: Run) -> Outcome {
@@ -69,6 +89,21 @@ pub fn bridges(mut run: Run) -> Outcome {
     let bridges = run.compute(&CutSearch)?.bridges.into_iter();
     let rows = bridges.map(|bridge| bridge.map(|node| Value::Integer(run.view.id(node))).to_vec());
     Ok(run.context.give_rows(&["from", "to"], rows)?)
+}
+
+/// A node whose value is negative or missing is in no community. A community without relationships has no row.
+pub fn conductance(mut run: Run) -> Outcome {
+    run.read_weight()?;
+    let property = run.options.required_name("communityProperty")?;
+    let seeds = Seeds::read(&mut run, "Community property", &property)?;
+    let communities = &seeds.communities;
+    let shares = run.compute(&Conductance { communities })?;
+    let rows = seeds.values[..seeds.given_count]
+        .iter()
+        .zip(shares)
+        .filter(|(value, share)| **value >= 0 && !share.is_nan())
+        .map(|(value, share)| vec![Value::Integer(*value), Value::Float(share)]);
+    Ok(run.context.give_rows(&["community", "conductance"], rows)?)
 }
 
 pub fn modularity(mut run: Run) -> Outcome {

@@ -193,7 +193,101 @@ MATCH (a {k: 0}), (b) WHERE b.k IN [5, 12] CALL gds.shortestPath.dijkstra.stream
 CALL gds.shortestPath.dijkstra.stream('directed', {sourceNode: $n0}) // fails: One of `targetNodes` or `targetNode` parameters must be specified
 CALL gds.shortestPath.dijkstra.stream('directed', {sourceNode: 99, targetNode: $n0}) // fails: sourceNode nodes do not exist in the in-memory graph: [99]
 
+// The graph 'signed' has negative weights. The type FLOW has no cycle, and TRAP adds two negative cycles.
+UNWIND [['FLOW', 0, 1, 2.0], ['FLOW', 0, 1, 3.0], ['FLOW', 0, 2, 5.0], ['FLOW', 1, 2, 1.0], ['FLOW', 2, 3, -2.0], ['FLOW', 1, 3, 4.0], ['FLOW', 3, 4, 1.5], ['FLOW', 5, 4, 9.0], ['FLOW', 4, 6, 1.0], ['TRAP', 3, 2, 1.0], ['TRAP', 6, 6, -0.5]] AS row MATCH (a {k: row[1]}), (b {k: row[2]}) WITH gds.graph.project('signed', a, b, {relationshipType: row[0], relationshipProperties: {weight: row[3]}}) AS made RETURN made.nodeCount, made.relationshipCount
+:modes bellmanFord stats,mutate,write relationships signed sourceNode: $n0, relationshipTypes: ['FLOW'], relationshipWeightProperty: 'weight'
+:modes bellmanFord write relationships directed sourceNode: $n7, writeCosts: true
+:modes bellmanFord stats,mutate,write relationships signed sourceNode: $n0, relationshipWeightProperty: 'weight'
+CALL gds.bellmanFord.stream('signed', {sourceNode: $n0, relationshipTypes: ['FLOW'], relationshipWeightProperty: 'weight', concurrency: 1})
+CALL gds.bellmanFord.stream('undirected', {sourceNode: $n4, relationshipWeightProperty: 'weight'}) YIELD sourceNode, targetNode, totalCost, isNegativeCycle
+// Neither database promises to find every cycle.
+CALL gds.bellmanFord.stream('signed', {sourceNode: $n0, relationshipWeightProperty: 'weight'}) YIELD totalCost, route, isNegativeCycle WHERE length(route) > 1 UNWIND nodes(route)[1..] AS node RETURN node.k, totalCost, isNegativeCycle
+CALL gds.bellmanFord.write('signed', {sourceNode: $n4, relationshipWeightProperty: 'weight', writeRelationshipType: 'MADE', writeNegativeCycles: true, writeCosts: true})
+MATCH (a)-[r:MADE]->(b) WITH a, b, r, properties(r) AS made DELETE r RETURN a.k AS a, b.k AS b, made
+:modes bellmanFord mutate relationships signed sourceNode: $n4, relationshipWeightProperty: 'weight', mutateNegativeCycles: true
+CALL gds.bellmanFord.stream.estimate('signed', {sourceNode: $n0}) YIELD nodeCount, relationshipCount
+CALL gds.bellmanFord.stream('signed') // fails: No value specified for the mandatory configuration parameter `sourceNode`
+CALL gds.dag.topologicalSort.stream('directed')
+CALL gds.dag.topologicalSort.stream('signed', {relationshipTypes: ['FLOW'], computeMaxDistanceFromSource: true})
+CALL gds.dag.topologicalSort.stream('directed') YIELD nodeId WITH gds.util.asNode(nodeId).k AS k WHERE k < 12 RETURN collect(k) AS sorted
+CALL gds.dag.topologicalSort.stream('directed', {relationshipWeightProperty: 'weight'}) // fails: Unexpected configuration key: relationshipWeightProperty
+CALL gds.dag.longestPath.stream('signed', {relationshipTypes: ['FLOW'], relationshipWeightProperty: 'weight'})
+CALL gds.dag.longestPath.stream('directed') YIELD index, sourceNode, targetNode, totalCost
+
+// Trees.
+:modes steinerTree stream,stats,mutate,write pairs directed sourceNode: $n1, targetNodes: [$n0, $n3, $n6, $n10], relationshipWeightProperty: 'weight'
+:modes steinerTree stream,stats pairs undirected sourceNode: $n5, targetNodes: [$n5, $n0, $n0, $n12], delta: 1.5, applyRerouting: true
+:modes steinerTree stats pairs directed sourceNode: $n1
+UNWIND [[0, 5, 10.0], [0, 1, 1.0], [0, 4, 7.0], [1, 2, 1.0], [2, 3, 4.0], [2, 4, 6.0], [5, 3, 3.0]] AS row MATCH (a {k: row[0]}), (b {k: row[1]}) WITH gds.graph.project('detour', a, b, {relationshipProperties: {weight: row[2]}}, {inverseIndexedRelationshipTypes: ['*']}) AS made RETURN made.nodeCount
+UNWIND [false, true] AS reroutes CALL gds.steinerTree.stats('detour', {sourceNode: $n0, targetNodes: [$n3, $n4, $n5], relationshipWeightProperty: 'weight', applyRerouting: reroutes}) YIELD totalWeight RETURN reroutes, totalWeight
+CALL gds.steinerTree.stream('directed', {sourceNode: $n0, targetNodes: [999999]}) // fails: targetNodes nodes do not exist in the in-memory graph: [999999]
+CALL gds.graph.project('prizes', 'Early', {LINK: {orientation: 'UNDIRECTED', properties: 'weight'}}, {nodeProperties: ['mass', 'place']}) YIELD nodeCount
+CALL gds.prizeSteinerTree.stream('prizes', {prizeProperty: 'mass', relationshipWeightProperty: 'weight'}) YIELD nodeId, parentId, weight RETURN apoc.coll.sort([node IN gds.util.asNodes([nodeId, parentId]) | node.k]) AS ends, weight
+CALL gds.prizeSteinerTree.stream.estimate('prizes', {prizeProperty: 'mass'}) YIELD nodeCount, relationshipCount
+CALL gds.prizeSteinerTree.stream('prizes', {prizeProperty: 'place'}) // fails: Unsupported node property value type
+CALL gds.prizeSteinerTree.stream('prizes', {prizeProperty: 'nothing'}) // fails: not found in
+CALL gds.prizeSteinerTree.stream('directed', {prizeProperty: 'lat'}) // fails: requires relationship projections to be UNDIRECTED.
+:modes kSpanningTree write nodes undirected sourceNode: $n1, k: 3, relationshipWeightProperty: 'weight' // compares: groups
+:modes kSpanningTree write nodes undirected sourceNode: $n9, k: 3, relationshipWeightProperty: 'weight', objective: 'maximum' // compares: groups
+:modes kSpanningTree write nodes undirected sourceNode: $n1, k: 100 // compares: groups
+CALL gds.kSpanningTree.write('directed', {sourceNode: $n1, k: 2, writeProperty: 'made'}) // fails: works only with undirected graphs
+
+// Hubs and influence. The library adds an inverse index to the graph of `hits`, so that gets a graph of its own.
+CALL gds.graph.project('web', '*', ['LINK', 'ODD'], {relationshipProperties: 'weight'}) YIELD nodeCount
+CALL gds.hits.stream('web')
+CALL gds.hits.stream('web', {hitsIterations: 2, authProperty: 'a', hubProperty: 'h', partitioning: 'degree', relationshipTypes: ['LINK'], relationshipWeightProperty: 'weight'})
+CALL gds.hits.stats('web', {hitsIterations: 3})
+CALL gds.hits.mutate('web', {hitsIterations: 3})
+CALL gds.hits.mutate('web', {hitsIterations: 1, mutateProperty: 'Score'})
+// The library stores the authorities in both properties, so the hubs are only compared in the mode `stream`.
+CALL gds.graph.nodeProperties.stream('web', ['auth', 'authScore'])
+CALL gds.graph.nodeProperties.stream('web', ['hub', 'hubScore']) // compares: shape
+CALL gds.hits.mutate('web', {authProperty: 'other'}) // fails: already exists
+CALL gds.hits.write('web', {hitsIterations: 3, writeProperty: 'Score'})
+MATCH (n) WITH n, n.authScore AS auth, n.hubScore IS NULL AS lacks REMOVE n.authScore, n.hubScore RETURN n, auth, lacks
+CALL gds.hits.stream.estimate('web', {}) YIELD nodeCount, relationshipCount
+CALL gds.hits.stream('undirected') // fails: This algorithm requires a directed graph
+CALL gds.hits.stream('web', {partitioning: 'x'}) // fails: `X`
+:modes influenceMaximization.celf stream,stats,mutate,write nodes signed seedSetSize: 2, propagationProbability: 1.0, monteCarloSimulations: 3
+:modes influenceMaximization.celf stream,stats nodes signed seedSetSize: 20, randomSeed: 1 // compares: shape
+CALL gds.influenceMaximization.celf.stream('directed') // fails: No value specified for the mandatory configuration parameter `seedSetSize`
+CALL gds.influenceMaximization.celf.stream('directed', {seedSetSize: 1, propagationProbability: 0}) // fails: must be within the range [0.01, 1.00].
+
+// Other divisions of the nodes.
+:modes modularityOptimization stream nodes undirected // compares: groups
+:modes modularityOptimization stats,mutate,write nodes undirected relationshipWeightProperty: 'weight', consecutiveIds: true, batchSize: 100 // compares: shape
+:modes modularityOptimization stream nodes undirected seedProperty: 'seed', minCommunitySize: 2, tolerance: 0.01, maxIterations: 3
+CALL gds.modularityOptimization.stats('undirected', {relationshipWeightProperty: 'weight'}) YIELD nodes, didConverge, modularity, communityCount, communityDistribution
+:modes conductance stream nodes undirected communityProperty: 'seed', relationshipWeightProperty: 'weight'
+:modes conductance stream nodes directed communityProperty: 'seed'
+:modes conductance stream nodes all communityProperty: 'rank'
+CALL gds.conductance.stream('directed') // fails: No value specified for the mandatory configuration parameter `communityProperty`
+:modes k1coloring stream,stats,mutate,write nodes undirected
+:modes k1coloring stream,write nodes undirected minCommunitySize: 4, maxIterations: 5, batchSize: 100
+CALL gds.k1coloring.stats('undirected', {minCommunitySize: 2}) // fails: Unexpected configuration key: minCommunitySize
+:modes maxkcut stream,mutate nodes undirected k: 3, iterations: 2, vnsMaxNeighborhoodOrder: 2, randomSeed: 1, concurrency: 1 // compares: shape
+UNWIND ['directed', 'undirected'] AS name CALL gds.maxkcut.mutate(name, {mutateProperty: 'part', relationshipWeightProperty: 'weight', iterations: 200, vnsMaxNeighborhoodOrder: 5}) YIELD cutCost RETURN name, cutCost
+CALL gds.maxkcut.stream('undirected', {k: 100, minCommunitySize: 13})
+CALL gds.maxkcut.stream('undirected', {k: 1}) // fails: Value for `k` was `1`, but must be within the range [2, 127].
+:modes sllpa stats nodes undirected maxIterations: 30, minAssociationStrength: 0.1
+:modes sllpa mutate,write nodes undirected maxIterations: 1 // compares: shape
+CALL gds.sllpa.stream('undirected', {maxIterations: 1}) YIELD nodeId, values RETURN nodeId, keys(values), values.communityIds = [nodeId] AS isOwn
+CALL gds.sllpa.stream('undirected', {maxIterations: 20, minAssociationStrength: 1}) YIELD nodeId, values RETURN nodeId, size(values.communityIds)
+CALL gds.sllpa.stream('undirected') // fails: No value specified for the mandatory configuration parameter `maxIterations`
+UNWIND ['undirected', 'single'] AS name CALL gds.triangles(name) YIELD nodeA, nodeB, nodeC RETURN name, [node IN gds.util.asNodes([nodeA, nodeB, nodeC]) | node.k] AS nodes
+CALL gds.triangles('directed') // fails: TriangleCount requires relationship projections to be UNDIRECTED.
+
 // Older names.
+CALL gds.alpha.triangles('undirected') YIELD nodeA RETURN count(*)
+CALL gds.alpha.conductance.stream('undirected', {communityProperty: 'seed'})
+CALL gds.alpha.hits.stats('web') YIELD ranIterations
+CALL gds.alpha.sllpa.stats('undirected', {maxIterations: 2}) YIELD ranIterations
+CALL gds.alpha.maxkcut.stream('undirected') YIELD communityId RETURN count(DISTINCT communityId)
+CALL gds.alpha.kSpanningTree.write('undirected', {sourceNode: $n1, k: 3, writeProperty: 'made'}) YIELD effectiveNodeCount
+CALL gds.beta.steinerTree.stats('directed', {sourceNode: $n1, targetNodes: $n5}) YIELD totalWeight
+CALL gds.beta.k1coloring.stats('undirected') YIELD colorCount
+CALL gds.beta.modularityOptimization.stream('undirected') YIELD communityId RETURN count(DISTINCT communityId)
+CALL gds.beta.influenceMaximization.celf.stats.estimate('directed', {seedSetSize: 1}) YIELD nodeCount
 CALL gds.alpha.scc.write('merged')
 CALL gds.alpha.closeness.harmonic.stream('directed')
 CALL gds.alpha.closeness.harmonic.write('directed') YIELD nodes, writeProperty

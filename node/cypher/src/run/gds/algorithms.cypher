@@ -74,6 +74,25 @@
 //   writeMillis :: INTEGER, computeMillis :: INTEGER, configuration :: MAP)
 // Computes the nodes whose removal would split their component, and writes the result to the database.
 
+// READ gds.bellmanFord.stream(graphName :: STRING, configuration = {} :: MAP) :: (index :: INTEGER,
+//   sourceNode :: INTEGER, targetNode :: INTEGER, totalCost :: FLOAT, nodeIds :: LIST<INTEGER>, costs :: LIST<FLOAT>,
+//   route :: PATH, isNegativeCycle :: BOOLEAN)
+// Computes the cheapest path from one node to each other, or the negative cycles, and returns the result.
+
+// READ gds.bellmanFord.stats(graphName :: STRING, configuration = {} :: MAP) :: (containsNegativeCycle :: BOOLEAN,
+//   postProcessingMillis :: INTEGER, preProcessingMillis :: INTEGER, computeMillis :: INTEGER, configuration :: MAP)
+// Computes the cheapest path from one node to each other, or the negative cycles, and returns a summary.
+
+// READ gds.bellmanFord.mutate(graphName :: STRING, configuration = {} :: MAP) :: (containsNegativeCycle :: BOOLEAN,
+//   relationshipsWritten :: INTEGER, mutateMillis :: INTEGER, postProcessingMillis :: INTEGER,
+//   preProcessingMillis :: INTEGER, computeMillis :: INTEGER, configuration :: MAP)
+// Computes the cheapest path from one node to each other, or the negative cycles, and adds the result to the projection.
+
+// WRITE gds.bellmanFord.write(graphName :: STRING, configuration = {} :: MAP) :: (relationshipsWritten :: INTEGER,
+//   containsNegativeCycle :: BOOLEAN, writeMillis :: INTEGER, postProcessingMillis :: INTEGER,
+//   preProcessingMillis :: INTEGER, computeMillis :: INTEGER, configuration :: MAP)
+// Computes the cheapest path from one node to each other, or the negative cycles, and writes the result to the database.
+
 // READ gds.betweenness.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER, score :: FLOAT)
 // Computes how many shortest paths pass through each node, and returns the result.
 
@@ -144,6 +163,19 @@
 //   computeMillis :: INTEGER, configuration :: MAP)
 // Computes the harmonic closeness of each node, and writes the result to the database.
 
+// READ gds.conductance.stream(graphName :: STRING, configuration = {} :: MAP) :: (community :: INTEGER,
+//   conductance :: FLOAT)
+// Computes the conductance of given communities, and returns the result.
+
+// READ gds.dag.longestPath.stream(graphName :: STRING, configuration = {} :: MAP) :: (index :: INTEGER,
+//   sourceNode :: INTEGER, targetNode :: INTEGER, totalCost :: FLOAT, nodeIds :: LIST<INTEGER>, costs :: LIST<FLOAT>,
+//   path :: PATH)
+// Computes the longest path to each node of a graph without cycles, and returns the result.
+
+// READ gds.dag.topologicalSort.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER,
+//   maxDistanceFromSource :: FLOAT)
+// Computes a topological order of the nodes, and returns the result.
+
 // READ gds.degree.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER, score :: FLOAT)
 // Computes the number or the weight of each node's relationships, and returns the result.
 
@@ -209,6 +241,60 @@
 //   nodePropertiesWritten :: INTEGER, preProcessingMillis :: INTEGER, computeMillis :: INTEGER,
 //   writeMillis :: INTEGER, configuration :: MAP)
 // Computes an embedding of each node by random projection, and writes the result to the database.
+
+// READ gds.hits.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER, values :: MAP)
+// Computes the scores of each node as a hub and as an authority, and returns the result.
+
+// READ gds.hits.stats(graphName :: STRING, configuration = {} :: MAP) :: (ranIterations :: INTEGER,
+//   didConverge :: BOOLEAN, preProcessingMillis :: INTEGER, computeMillis :: INTEGER, configuration :: MAP)
+// Computes the scores of each node as a hub and as an authority, and returns a summary.
+
+// READ gds.hits.mutate(graphName :: STRING, configuration = {} :: MAP) :: (ranIterations :: INTEGER,
+//   didConverge :: BOOLEAN, preProcessingMillis :: INTEGER, computeMillis :: INTEGER, mutateMillis :: INTEGER,
+//   nodePropertiesWritten :: INTEGER, configuration :: MAP)
+// Computes the scores of each node as a hub and as an authority, and adds the result to the projection.
+
+// WRITE gds.hits.write(graphName :: STRING, configuration = {} :: MAP) :: (ranIterations :: INTEGER,
+//   didConverge :: BOOLEAN, preProcessingMillis :: INTEGER, computeMillis :: INTEGER, writeMillis :: INTEGER,
+//   nodePropertiesWritten :: INTEGER, configuration :: MAP)
+// Computes the scores of each node as a hub and as an authority, and writes the result to the database.
+
+// READ gds.influenceMaximization.celf.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER,
+//   spread :: FLOAT)
+// Computes the nodes from which a cascade spreads the furthest, and returns the result.
+
+// READ gds.influenceMaximization.celf.stats(graphName :: STRING,
+//   configuration = {} :: MAP) :: (computeMillis :: INTEGER, totalSpread :: FLOAT, nodeCount :: INTEGER,
+//   configuration :: MAP)
+// Computes the nodes from which a cascade spreads the furthest, and returns a summary.
+
+// READ gds.influenceMaximization.celf.mutate(graphName :: STRING,
+//   configuration = {} :: MAP) :: (mutateMillis :: INTEGER, nodePropertiesWritten :: INTEGER,
+//   computeMillis :: INTEGER, totalSpread :: FLOAT, nodeCount :: INTEGER, configuration :: MAP)
+// Computes the nodes from which a cascade spreads the furthest, and adds the result to the projection.
+
+// WRITE gds.influenceMaximization.celf.write(graphName :: STRING,
+//   configuration = {} :: MAP) :: (writeMillis :: INTEGER, nodePropertiesWritten :: INTEGER,
+//   computeMillis :: INTEGER, totalSpread :: FLOAT, nodeCount :: INTEGER, configuration :: MAP)
+// Computes the nodes from which a cascade spreads the furthest, and writes the result to the database.
+
+// READ gds.k1coloring.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER, color :: INTEGER)
+// Computes colours that differ between neighbours, and returns the result.
+
+// READ gds.k1coloring.stats(graphName :: STRING, configuration = {} :: MAP) :: (preProcessingMillis :: INTEGER,
+//   computeMillis :: INTEGER, nodeCount :: INTEGER, colorCount :: INTEGER, ranIterations :: INTEGER,
+//   didConverge :: BOOLEAN, configuration :: MAP)
+// Computes colours that differ between neighbours, and returns a summary.
+
+// READ gds.k1coloring.mutate(graphName :: STRING, configuration = {} :: MAP) :: (preProcessingMillis :: INTEGER,
+//   computeMillis :: INTEGER, mutateMillis :: INTEGER, nodeCount :: INTEGER, colorCount :: INTEGER,
+//   ranIterations :: INTEGER, didConverge :: BOOLEAN, configuration :: MAP)
+// Computes colours that differ between neighbours, and adds the result to the projection.
+
+// WRITE gds.k1coloring.write(graphName :: STRING, configuration = {} :: MAP) :: (preProcessingMillis :: INTEGER,
+//   computeMillis :: INTEGER, writeMillis :: INTEGER, nodeCount :: INTEGER, colorCount :: INTEGER,
+//   ranIterations :: INTEGER, didConverge :: BOOLEAN, configuration :: MAP)
+// Computes colours that differ between neighbours, and writes the result to the database.
 
 // READ gds.kcore.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER, coreValue :: INTEGER)
 // Computes the core number of each node, and returns the result.
@@ -291,6 +377,11 @@
 //   writeMillis :: INTEGER, postProcessingMillis :: INTEGER, nodesCompared :: INTEGER,
 //   relationshipsWritten :: INTEGER, similarityDistribution :: MAP, configuration :: MAP)
 // Computes the nearest neighbours of some nodes among some others, and writes the result to the database.
+
+// WRITE gds.kSpanningTree.write(graphName :: STRING, configuration = {} :: MAP) :: (effectiveNodeCount :: INTEGER,
+//   writeMillis :: INTEGER, postProcessingMillis :: INTEGER, preProcessingMillis :: INTEGER,
+//   computeMillis :: INTEGER, configuration :: MAP)
+// Computes a light or heavy tree of k nodes around one node, and writes the result to the database.
 
 // READ gds.labelPropagation.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER,
 //   communityId :: INTEGER)
@@ -377,6 +468,15 @@
 //   preProcessingMillis :: INTEGER, computeMillis :: INTEGER, configuration :: MAP)
 // Computes communities by the Louvain method, and writes the result to the database.
 
+// READ gds.maxkcut.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER,
+//   communityId :: INTEGER)
+// Computes a division of the nodes with much weight between its parts, and returns the result.
+
+// READ gds.maxkcut.mutate(graphName :: STRING, configuration = {} :: MAP) :: (nodePropertiesWritten :: INTEGER,
+//   cutCost :: FLOAT, mutateMillis :: INTEGER, postProcessingMillis :: INTEGER, preProcessingMillis :: INTEGER,
+//   computeMillis :: INTEGER, configuration :: MAP)
+// Computes a division of the nodes with much weight between its parts, and adds the result to the projection.
+
 // READ gds.modularity.stream(graphName :: STRING, configuration = {} :: MAP) :: (communityId :: INTEGER,
 //   modularity :: FLOAT)
 // Computes the modularity of given communities, and returns the result.
@@ -385,6 +485,28 @@
 //   relationshipCount :: INTEGER, communityCount :: INTEGER, modularity :: FLOAT, postProcessingMillis :: INTEGER,
 //   preProcessingMillis :: INTEGER, computeMillis :: INTEGER, configuration :: MAP)
 // Computes the modularity of given communities, and returns a summary.
+
+// READ gds.modularityOptimization.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER,
+//   communityId :: INTEGER)
+// Computes communities of high modularity by moving single nodes, and returns the result.
+
+// READ gds.modularityOptimization.stats(graphName :: STRING,
+//   configuration = {} :: MAP) :: (preProcessingMillis :: INTEGER, computeMillis :: INTEGER,
+//   postProcessingMillis :: INTEGER, nodes :: INTEGER, didConverge :: BOOLEAN, ranIterations :: INTEGER,
+//   modularity :: FLOAT, communityCount :: INTEGER, communityDistribution :: MAP, configuration :: MAP)
+// Computes communities of high modularity by moving single nodes, and returns a summary.
+
+// READ gds.modularityOptimization.mutate(graphName :: STRING,
+//   configuration = {} :: MAP) :: (preProcessingMillis :: INTEGER, computeMillis :: INTEGER, mutateMillis :: INTEGER,
+//   postProcessingMillis :: INTEGER, nodes :: INTEGER, didConverge :: BOOLEAN, ranIterations :: INTEGER,
+//   modularity :: FLOAT, communityCount :: INTEGER, communityDistribution :: MAP, configuration :: MAP)
+// Computes communities of high modularity by moving single nodes, and adds the result to the projection.
+
+// WRITE gds.modularityOptimization.write(graphName :: STRING,
+//   configuration = {} :: MAP) :: (preProcessingMillis :: INTEGER, computeMillis :: INTEGER, writeMillis :: INTEGER,
+//   postProcessingMillis :: INTEGER, nodes :: INTEGER, didConverge :: BOOLEAN, ranIterations :: INTEGER,
+//   modularity :: FLOAT, communityCount :: INTEGER, communityDistribution :: MAP, configuration :: MAP)
+// Computes communities of high modularity by moving single nodes, and writes the result to the database.
 
 // READ gds.node2vec.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER,
 //   embedding :: LIST<FLOAT>)
@@ -458,6 +580,10 @@
 //   nodePropertiesWritten :: INTEGER, ranIterations :: INTEGER, didConverge :: BOOLEAN, centralityDistribution :: MAP,
 //   postProcessingMillis :: INTEGER, preProcessingMillis :: INTEGER, computeMillis :: INTEGER, configuration :: MAP)
 // Computes the PageRank of each node, and writes the result to the database.
+
+// READ gds.prizeSteinerTree.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER,
+//   parentId :: INTEGER, weight :: FLOAT)
+// Computes a tree whose prizes exceed its weight by much, and returns the result.
 
 // READ gds.randomWalk.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeIds :: LIST<INTEGER>,
 //   path :: PATH)
@@ -553,6 +679,23 @@
 //   postProcessingMillis :: INTEGER, preProcessingMillis :: INTEGER, computeMillis :: INTEGER, configuration :: MAP)
 // Computes the k cheapest paths between two nodes, and writes the result to the database.
 
+// READ gds.sllpa.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER, values :: MAP)
+// Computes communities that may overlap, and returns the result.
+
+// READ gds.sllpa.stats(graphName :: STRING, configuration = {} :: MAP) :: (ranIterations :: INTEGER,
+//   didConverge :: BOOLEAN, preProcessingMillis :: INTEGER, computeMillis :: INTEGER, configuration :: MAP)
+// Computes communities that may overlap, and returns a summary.
+
+// READ gds.sllpa.mutate(graphName :: STRING, configuration = {} :: MAP) :: (ranIterations :: INTEGER,
+//   didConverge :: BOOLEAN, preProcessingMillis :: INTEGER, computeMillis :: INTEGER, mutateMillis :: INTEGER,
+//   nodePropertiesWritten :: INTEGER, configuration :: MAP)
+// Computes communities that may overlap, and adds the result to the projection.
+
+// WRITE gds.sllpa.write(graphName :: STRING, configuration = {} :: MAP) :: (ranIterations :: INTEGER,
+//   didConverge :: BOOLEAN, preProcessingMillis :: INTEGER, computeMillis :: INTEGER, writeMillis :: INTEGER,
+//   nodePropertiesWritten :: INTEGER, configuration :: MAP)
+// Computes communities that may overlap, and writes the result to the database.
+
 // READ gds.spanningTree.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER,
 //   parentId :: INTEGER, weight :: FLOAT)
 // Computes the lightest or the heaviest tree that spans a component, and returns the result.
@@ -570,6 +713,25 @@
 //   relationshipsWritten :: INTEGER, effectiveNodeCount :: INTEGER, totalWeight :: FLOAT,
 //   preProcessingMillis :: INTEGER, computeMillis :: INTEGER, configuration :: MAP)
 // Computes the lightest or the heaviest tree that spans a component, and writes the result to the database.
+
+// READ gds.steinerTree.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER,
+//   parentId :: INTEGER, weight :: FLOAT)
+// Computes a light tree of paths from one node to some others, and returns the result.
+
+// READ gds.steinerTree.stats(graphName :: STRING, configuration = {} :: MAP) :: (effectiveNodeCount :: INTEGER,
+//   effectiveTargetNodesCount :: INTEGER, totalWeight :: FLOAT, preProcessingMillis :: INTEGER,
+//   computeMillis :: INTEGER, configuration :: MAP)
+// Computes a light tree of paths from one node to some others, and returns a summary.
+
+// READ gds.steinerTree.mutate(graphName :: STRING, configuration = {} :: MAP) :: (mutateMillis :: INTEGER,
+//   relationshipsWritten :: INTEGER, effectiveNodeCount :: INTEGER, effectiveTargetNodesCount :: INTEGER,
+//   totalWeight :: FLOAT, preProcessingMillis :: INTEGER, computeMillis :: INTEGER, configuration :: MAP)
+// Computes a light tree of paths from one node to some others, and adds the result to the projection.
+
+// WRITE gds.steinerTree.write(graphName :: STRING, configuration = {} :: MAP) :: (writeMillis :: INTEGER,
+//   relationshipsWritten :: INTEGER, effectiveNodeCount :: INTEGER, effectiveTargetNodesCount :: INTEGER,
+//   totalWeight :: FLOAT, preProcessingMillis :: INTEGER, computeMillis :: INTEGER, configuration :: MAP)
+// Computes a light tree of paths from one node to some others, and writes the result to the database.
 
 // READ gds.triangleCount.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER,
 //   triangleCount :: INTEGER)
@@ -589,6 +751,10 @@
 //   nodePropertiesWritten :: INTEGER, globalTriangleCount :: INTEGER, nodeCount :: INTEGER,
 //   postProcessingMillis :: INTEGER, preProcessingMillis :: INTEGER, computeMillis :: INTEGER, configuration :: MAP)
 // Computes the number of triangles of each node, and writes the result to the database.
+
+// READ gds.triangles(graphName :: STRING, configuration = {} :: MAP) :: (nodeA :: INTEGER, nodeB :: INTEGER,
+//   nodeC :: INTEGER)
+// Computes the nodes of every triangle, and returns the result.
 
 // READ gds.wcc.stream(graphName :: STRING, configuration = {} :: MAP) :: (nodeId :: INTEGER, componentId :: INTEGER)
 // Computes the weakly connected components, and returns the result.

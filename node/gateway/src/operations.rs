@@ -5,6 +5,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use kotoba_graph::change::Author;
 use kotoba_graph::id::Slot;
 use kotoba_graph::operation::{
     Batch, Condition, ConditionKind, Error as GraphError, Mutation, Operation, OperationResult, Step, Write,
@@ -51,6 +52,8 @@ pub struct OperationRequest {
     pub number: Option<Numbered>,
     /// When the client is told.
     pub durability: Durability,
+    /// The user that the change stream names. It is empty if the client has not logged in.
+    pub user: String,
 }
 
 impl OperationRequest {
@@ -281,7 +284,8 @@ impl Gateway {
             }
             Step::Done(mutation) => {
                 let _pending = self.admit_entities(&mutation, &schema).await.map_err(of_options)?;
-                let (writes, conditions, results) = to_write(mutation, commit)?;
+                let (mut writes, conditions, results) = to_write(mutation, commit)?;
+                writes.author = self.recorded_author(|| Author::of_user(&request.user));
                 let committed = match &mut standing.locks {
                     None if writes.size_bytes() <= MAX_BYTES_AT_ONCE => {
                         self.coordinator.commit_shared(writes, request.durability).await
@@ -343,7 +347,8 @@ impl Gateway {
         };
         let schema = self.schemas.get()?.for_writers;
         let _pending = self.admit_entities(&mutation, &schema).await.map_err(of_options)?;
-        let (writes, conditions, results) = to_write(mutation, commit)?;
+        let (mut writes, conditions, results) = to_write(mutation, commit)?;
+        writes.author = self.recorded_author(|| Author::of_user(&request.user));
         let committed = self.commit_alone(transaction, writes, locks).await;
         self.note_lock_out(&committed, locks);
         let bookmark = committed.map_err(|error| explain(error, &conditions, commit.place))?;
@@ -413,6 +418,7 @@ pub(crate) fn to_write(
         writes: writes.into_iter().map(|(key, write)| (key, on_key(write))).collect(),
         conditions: conditions.iter().map(on_keys).collect(),
         schema_version: Some(commit.schema_version),
+        author: None,
     };
     if let Some(place) = commit.place {
         place.put(

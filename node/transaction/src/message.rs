@@ -143,6 +143,10 @@ pub enum Request {
     AwaitPause {
         is_large: bool,
     },
+    /// Asks for a timestamp after which the partition has no change up to the snapshot.
+    LastChange {
+        snapshot: Timestamp,
+    },
 }
 
 /// Whether what was read still holds at a later timestamp.
@@ -266,6 +270,7 @@ pub enum Reply {
     Merge(MergeReply),
     /// Tells whether the pause still lasts.
     Paused(bool),
+    LastChange(Timestamp),
 }
 
 /// What was read is now.

@@ -429,6 +429,7 @@ fn may_be_done_twice(request: &Request) -> bool {
         | Request::SetChanges(_)
         | Request::ReadChanges { .. }
         | Request::ReadFloor
+        | Request::LastChange { .. }
         | Request::Receive(_)
         | Request::ReceiveFrom { .. }
         | Request::Merge { .. }

@@ -113,6 +113,7 @@ impl Gateway {
         let (mut changes, mut last_ts, mut skipped_bytes) = (Vec::new(), None, 0);
         // The last whole transaction, and the length of the changes up to its end.
         let mut whole = None;
+        let mut last_header_ts = None;
         while !cursor.is_done() {
             cursor.fetch(self).await?;
             while let Some(change) = cursor.pop() {
@@ -131,6 +132,17 @@ impl Gateway {
                 if listed.rules_of(DatabaseId::of(key).0).is_none() {
                     skipped_bytes += change.size_bytes();
                     continue;
+                }
+                if let Some(header) = cursor.header_of(commit_ts)
+                    && last_header_ts.replace(commit_ts) != Some(commit_ts)
+                {
+                    let author = RawChange {
+                        commit_ts: commit_ts.0,
+                        key: header.place.key(),
+                        before: None,
+                        after: header.after.as_deref(),
+                    };
+                    author.put(&mut changes);
                 }
                 let broken = |error: record::Error| ReadError::Broken(error.to_string());
                 let after = change.after.as_deref().map(|record| with_content_id(key, record));

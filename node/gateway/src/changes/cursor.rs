@@ -22,6 +22,8 @@ pub(super) struct Cursor {
     stream: Stream,
     snapshot: Timestamp,
     sources: Vec<Source>,
+    /// The last header that was passed. It names the author of its transaction.
+    header: Option<Change>,
     memory: Grant,
 }
 
@@ -73,6 +75,7 @@ impl Cursor {
             stream,
             snapshot,
             sources: sources_from(gateway, Some(from).filter(|from| from.commit_ts <= snapshot)),
+            header: None,
             memory: gateway.admission.long_queries.charge(client, 0),
         })
     }
@@ -84,10 +87,38 @@ impl Cursor {
 
     /// Returns the next change, unless a partition has to be [asked](Self::fetch) first.
     pub fn pop(&mut self) -> Option<Change> {
-        let open = self.sources.iter_mut().filter(|source| source.head().is_some());
-        open.min_by(|one, other| one.head().cmp(&other.head()))?
-            .waiting
-            .pop_front()
+        loop {
+            let open = self.sources.iter_mut().filter(|source| source.head().is_some());
+            let first = open.min_by(|one, other| one.head().cmp(&other.head()))?;
+            let change = first.waiting.pop_front()?;
+            if !change.place.is_header() {
+                return Some(change);
+            }
+            self.header = Some(change);
+        }
+    }
+
+    /// Returns the header of the transaction whose change was popped last. A cursor that began inside it does not have that.
+    pub fn header_of(&self, commit_ts: Timestamp) -> Option<&Change> {
+        self.header
+            .as_ref()
+            .filter(|header| header.place.commit_ts == commit_ts)
+    }
+
+    /// Returns whether the next change has this commit timestamp.
+    pub async fn continues(&mut self, gateway: &Gateway, commit_ts: Timestamp) -> Result<bool, Failure> {
+        loop {
+            let open = self.sources.iter().filter_map(|source| Some((source.head()?, source)));
+            match open.min_by_key(|(head, _)| *head) {
+                Some((head, source)) if head.commit_ts == commit_ts => {
+                    if !source.waiting.is_empty() {
+                        return Ok(true);
+                    }
+                }
+                Some(_) | None => return Ok(false),
+            }
+            self.fetch(gateway).await?;
+        }
     }
 
     /// Asks the partitions that have no changes waiting here for their next pages.

@@ -1,10 +1,10 @@
-//! The rows of `db.cdc.current`, `db.cdc.earliest` and `db.cdc.query`.
+//! The rows of `db.cdc.query`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use futures::{StreamExt, TryStreamExt, stream};
-use kotoba_graph::change::{End, Event, KeyRules, Position, Selectors};
+use kotoba_graph::change::{Author, End, Event, KeyRules, Position, Selectors};
 use kotoba_graph::id::EntityId;
 use kotoba_graph::key::{self, DatabaseId};
 use kotoba_graph::read::Read;
@@ -41,27 +41,18 @@ pub(crate) struct EventCursor {
     rules: KeyRules,
     /// The commit timestamp of the last change, and its number within that transaction.
     last: Option<(u64, u64)>,
+    /// The author of that transaction.
+    author: Arc<Author>,
 }
 
 struct Found {
     place: ChangePlace,
     seq: u64,
     event: Event,
+    author: Arc<Author>,
 }
 
 type Ends = BTreeMap<(Timestamp, EntityId), End>;
-
-impl Gateway {
-    pub(crate) async fn current_position(&self, snapshot: Timestamp) -> Result<String, Failure> {
-        let start = self.stream().await?.start;
-        Ok(Position::after(snapshot.max(start).0).to_text(&self.owner_of_positions()))
-    }
-
-    pub(crate) async fn earliest_position(&self) -> Result<String, Failure> {
-        let earliest = self.earliest(self.stream().await?).await?;
-        Ok(Position::after(earliest.0).to_text(&self.owner_of_positions()))
-    }
-}
 
 impl EventCursor {
     /// An empty `from` is the position at the snapshot.
@@ -86,10 +77,16 @@ impl EventCursor {
             None => ChangePlace::after(commit_ts),
             Some((_, within)) => ChangePlace { commit_ts, within }.successor(),
         };
+        let mut cursor = Cursor::open(gateway, client, stream, from, snapshot).await?;
+        let mut author = Arc::default();
+        if last.is_some() && cursor.continues(gateway, commit_ts).await? {
+            author = read_author(gateway, client, stream, commit_ts).await?;
+        }
         Ok(EventCursor {
             is_ahead: commit_ts > snapshot.max(stream.start),
             stream,
-            cursor: Cursor::open(gateway, client, stream, from, snapshot).await?,
+            cursor,
+            author,
             cluster_id,
             owner_of_positions,
             database,
@@ -130,11 +127,20 @@ impl EventCursor {
             let earlier = self.last.filter(|(last_ts, _)| *last_ts == commit_ts);
             let seq = earlier.map_or(0, |(_, seq)| seq.saturating_add(1));
             self.last = Some((commit_ts, seq));
+            if earlier.is_none() {
+                self.author = author_in(&self.cursor, change.place.commit_ts)?;
+            }
+            // Each row gets a copy of the metadata.
+            bytes += self.author.memory_bytes();
             let event = Event::of(change.place.key(), change.before.as_deref(), change.after.as_deref());
             let event = event.map_err(broken)?;
-            if self.selectors.pass(&event, &self.rules, None) {
-                let place = change.place;
-                found.push(Found { place, seq, event });
+            if self.selectors.pass(&event, &self.author, &self.rules, None) {
+                found.push(Found {
+                    place: change.place,
+                    seq,
+                    event,
+                    author: self.author.clone(),
+                });
             }
         }
         Ok(found)
@@ -184,10 +190,15 @@ impl EventCursor {
 
     fn row(&self, found: Found, time_ms: u64, ends: &Ends) -> Option<Vec<Value>> {
         let ends = found.ends().map(|wanted| wanted.map(|end| &ends[&end]));
-        if ends.is_some() && !self.selectors.pass(&found.event, &self.rules, ends) {
+        if ends.is_some() && !self.selectors.pass(&found.event, &found.author, &self.rules, ends) {
             return None;
         }
-        let Found { place, seq, event } = found;
+        let Found {
+            place,
+            seq,
+            event,
+            author,
+        } = found;
         let position = Position {
             timestamp: place.commit_ts.0,
             inside: Some((seq, place.within)),
@@ -196,13 +207,13 @@ impl EventCursor {
             Value::String(position.to_text(&self.owner_of_positions)),
             Value::Integer(position.timestamp.cast_signed()),
             Value::Integer(seq.cast_signed()),
-            self.metadata(time_ms),
+            self.metadata(&author, time_ms),
             event.into_value(&self.rules, ends),
         ])
     }
 
-    /// Neo4j's client library fails on a null in most of these fields.
-    fn metadata(&self, time_ms: u64) -> Value {
+    /// Returns the column `metadata`. Neo4j's client library expects no null there, so what is not recorded is empty.
+    fn metadata(&self, author: &Author, time_ms: u64) -> Value {
         let time = Value::DateTime(DateTime {
             seconds: (time_ms / 1_000).cast_signed(),
             nanoseconds: (time_ms % 1_000) as u32 * 1_000_000,
@@ -210,16 +221,16 @@ impl EventCursor {
             zone: None,
         });
         let fields = [
-            ("authenticatedUser", "".into()),
+            ("authenticatedUser", author.authenticated_user.as_str().into()),
             ("captureMode", "FULL".into()),
-            ("connectionClient", Value::Null),
-            ("connectionServer", Value::Null),
+            ("connectionClient", "".into()),
+            ("connectionServer", "".into()),
             ("connectionType", "bolt".into()),
             ("databaseName", (&*self.database_name).into()),
-            ("executingUser", "".into()),
+            ("executingUser", author.executing_user.as_str().into()),
             ("serverId", self.cluster_id.as_str().into()),
             ("txCommitTime", time.clone()),
-            ("txMetadata", Value::Map(BTreeMap::new())),
+            ("txMetadata", Value::Map(author.metadata.clone())),
             ("txStartTime", time),
         ];
         Value::Map(fields.map(|(name, value)| (name.to_owned(), value)).into())
@@ -233,6 +244,31 @@ impl Found {
         let at = Timestamp(self.place.commit_ts.0 - u64::from(self.event.is_deletion()));
         Some([(at, locator.source), (at, locator.target)])
     }
+}
+
+/// Returns the author of the transaction whose change the cursor has given last.
+fn author_in(cursor: &Cursor, commit_ts: Timestamp) -> Result<Arc<Author>, Failure> {
+    let stored = cursor.header_of(commit_ts).and_then(|header| header.after.as_deref());
+    let author = stored.map(Author::decode).transpose().map_err(broken)?;
+    Ok(Arc::new(author.unwrap_or_default()))
+}
+
+/// Reads the author of a transaction from its beginning, for a consumer that continues inside it.
+async fn read_author(
+    gateway: &Gateway,
+    client: Client,
+    stream: Stream,
+    commit_ts: Timestamp,
+) -> Result<Arc<Author>, Failure> {
+    let beginning = ChangePlace {
+        commit_ts,
+        within: Vec::new(),
+    };
+    let mut cursor = Cursor::open(gateway, client, stream, beginning, commit_ts).await?;
+    while cursor.pop().is_none() && !cursor.is_done() {
+        cursor.fetch(gateway).await?;
+    }
+    author_in(&cursor, commit_ts)
 }
 
 /// Returns the time of each commit.

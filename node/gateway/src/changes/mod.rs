@@ -1,8 +1,10 @@
 //! The change stream, time travel, and applying the changes of another cluster. All of this needs format level 2.
 
 mod apply;
+mod authors;
 mod batches;
 mod cursor;
+mod ends;
 mod events;
 mod past;
 mod rules;

@@ -7,7 +7,7 @@ use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
-use kotoba_graph::cell::properties_memory;
+use kotoba_graph::change::{Author, bounded_metadata};
 use kotoba_graph::value::Properties;
 use kotoba_state::kv::TxnId;
 use tokio::time::Instant;
@@ -20,7 +20,7 @@ use crate::Gateway;
 use crate::admission::{Client, Grant};
 use crate::databases::TransactionPlace;
 
-/// A longer statement is cut, and larger metadata is left out.
+/// A longer statement is cut.
 const MAX_SHOWN_BYTES: usize = 4 << 10;
 
 #[derive(Default)]
@@ -33,6 +33,8 @@ pub struct Activity {
     pub address: IpAddr,
     /// This is empty if the client has not logged in.
     pub user: String,
+    /// The admin who acts as that user.
+    impersonated_by: Option<String>,
     /// This is set if the database runs the transaction by itself.
     pub duty: Option<Duty>,
     pub began: Instant,
@@ -95,6 +97,7 @@ impl Listed {
             duty,
             address: rights.address(),
             user: rights.user().map(|user| user.name).unwrap_or_default(),
+            impersonated_by: rights.impersonated_by().map(str::to_owned),
             ..Activity::anonymous(&gateway, client)
         });
         activity.set_metadata(metadata);
@@ -126,6 +129,7 @@ impl Activity {
             client,
             address: IpAddr::from([0; 4]),
             user: String::new(),
+            impersonated_by: None,
             duty: None,
             began,
             deadline: None,
@@ -157,11 +161,17 @@ impl Activity {
         )
     }
 
-    pub fn set_metadata(&self, mut metadata: Properties) {
-        if properties_memory(&metadata) > MAX_SHOWN_BYTES {
-            metadata.clear();
+    pub fn set_metadata(&self, metadata: Properties) {
+        self.state().metadata = bounded_metadata(metadata);
+    }
+
+    /// Returns the users and the present metadata of the transaction.
+    pub fn author(&self) -> Author {
+        Author {
+            authenticated_user: self.impersonated_by.as_ref().unwrap_or(&self.user).clone(),
+            executing_user: self.user.clone(),
+            metadata: self.state().metadata.clone(),
         }
-        self.state().metadata = metadata;
     }
 
     /// Counts the time of the previous statement, and logs the statement if it was slow.

@@ -247,6 +247,7 @@ impl Gateway {
                 writes,
                 conditions: Vec::new(),
                 schema_version,
+                author: None,
             };
             self.coordinator
                 .in_database(database)

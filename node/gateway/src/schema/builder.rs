@@ -190,6 +190,7 @@ impl Gateway {
             writes: schema.fence_writes().into_iter().map(op).collect(),
             conditions: Vec::new(),
             schema_version: Some(schema.version),
+            author: None,
         };
         let turn = self.rules_turn.lock().await;
         let snapshot = self.coordinator.take_snapshot().await?;

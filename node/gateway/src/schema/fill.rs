@@ -222,6 +222,7 @@ impl Fill<'_> {
                 writes,
                 conditions: Vec::new(),
                 schema_version: Some(self.schema.version),
+                author: None,
             };
             self.coordinator.resume(snapshot, Vec::new()).commit(writes).await?;
         }

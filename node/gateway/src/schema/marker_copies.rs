@@ -58,6 +58,7 @@ impl Gateway {
             writes: missing.map(|(key, _)| (key, Op::Put(Vec::new()))).collect(),
             conditions: Vec::new(),
             schema_version: Some(schema.version),
+            author: None,
         };
         if !writes.writes.is_empty() {
             self.coordinator.resume(snapshot, Vec::new()).commit(writes).await?;

@@ -37,7 +37,7 @@ pub struct Batch {
     pub changes: Vec<u8>,
 }
 
-/// One change of a record.
+/// One change of a record. From format level 4, the [author](crate::key::author) of a transaction precedes its changes in this form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RawChange<'a> {
     pub commit_ts: u64,

@@ -2,6 +2,7 @@
 //!
 //! Only records are recorded. Locators, in halves, label keys and index entries follow from them.
 
+mod author;
 mod batch;
 mod event;
 mod moment;
@@ -11,6 +12,7 @@ mod selector;
 #[cfg(test)]
 mod tests;
 
+pub use author::{Author, StoredAuthor, UnreadableAuthor, bounded_metadata};
 pub use batch::{Batch, BatchError, RawChange};
 pub use event::{End, Event, KeyRules};
 pub use moment::{Moment, time_text};

@@ -33,6 +33,10 @@ pub fn net_changes(batch: &Batch, after: u64) -> Result<BTreeMap<&[u8], NetChang
     let (mut net, mut last_ts) = (BTreeMap::<_, NetChange>::new(), batch.from.saturating_add(1));
     for change in batch.iter() {
         let change: RawChange = change?;
+        // A follower and a restored cluster have streams of their own.
+        if key::is_author(change.key) {
+            continue;
+        }
         let is_record = key::is_node(change.key) || key::is_out_half(change.key);
         if !is_record || Key::decode(change.key).is_err() || !(last_ts..=batch.through).contains(&change.commit_ts) {
             return Err(BatchError::Malformed.into());

@@ -1,5 +1,6 @@
 //! The selectors of `db.cdc.query`. A change passes if it matches any selector, and a selector matches if all its fields do.
 
+use super::author::Author;
 use super::event::{End, EntityState, Event, KeyRules, element_id};
 use crate::id::EntityId;
 use crate::limits::shortened;
@@ -19,6 +20,15 @@ struct Selector {
     entity: EntityFilter,
     /// The filters of the start and the end node.
     ends: [EntityFilter; 2],
+    author: AuthorFilter,
+}
+
+#[derive(Clone, Debug, Default)]
+struct AuthorFilter {
+    authenticated_user: Option<String>,
+    executing_user: Option<String>,
+    /// The transaction's metadata must have these entries, and may have others.
+    metadata: Properties,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -47,8 +57,9 @@ impl Selectors {
     }
 
     /// Without the ends of an edge, this tells whether it is worth reading them.
-    pub fn pass(&self, event: &Event, rules: &KeyRules, ends: Option<[&End; 2]>) -> bool {
-        self.0.is_empty() || self.0.iter().any(|selector| selector.matches(event, rules, ends))
+    pub fn pass(&self, event: &Event, author: &Author, rules: &KeyRules, ends: Option<[&End; 2]>) -> bool {
+        let matches = |selector: &Selector| selector.author.matches(author) && selector.matches(event, rules, ends);
+        self.0.is_empty() || self.0.iter().any(matches)
     }
 }
 
@@ -82,11 +93,9 @@ impl Selector {
                         selector.ends[usize::from(name == "end")].set(field, value)?;
                     }
                 }
-                ("executingUser" | "authenticatedUser" | "txMetadata", _) => {
-                    return Err(format!(
-                        "`{name}` is not supported, because commits record neither their user nor their metadata"
-                    ));
-                }
+                ("authenticatedUser", _) => selector.author.authenticated_user = Some(text(name, value)?),
+                ("executingUser", _) => selector.author.executing_user = Some(text(name, value)?),
+                ("txMetadata", _) => selector.author.metadata = fields(name, value)?.clone(),
                 _ => return Err(format!("this kind of selector has no field `{}`", shortened(name))),
             }
         }
@@ -109,6 +118,19 @@ impl Selector {
             && self.changes_to.iter().all(is_changed)
             && event.states().into_iter().any(is_entity)
             && ends.all(|(filter, end)| filter.matches(end.id, &end.labels, || end.keys.clone()))
+    }
+}
+
+impl AuthorFilter {
+    fn matches(&self, author: &Author) -> bool {
+        let is_user = |wanted: &Option<String>, user: &str| wanted.as_ref().is_none_or(|wanted| wanted == user);
+        let has_entry = |(key, wanted): (&String, &Value)| {
+            let own = author.metadata.get(key);
+            own.is_some_and(|own| own == wanted || own.equals(wanted))
+        };
+        is_user(&self.authenticated_user, &author.authenticated_user)
+            && is_user(&self.executing_user, &author.executing_user)
+            && self.metadata.iter().all(has_entry)
     }
 }
 

@@ -13,6 +13,7 @@
 //! | `I` in half, in the target's slot | target, type, source, edge | empty |
 //! | `L` label index, in the node's slot | label, node | empty |
 //! | `R` receipt, in a slot that the request writes | client, sequence | [`crate::receipt::Receipt`] |
+//! | `A` author, in the slot of one of the transaction's records, from format level 4 on | transaction | [`crate::change::Author`] |
 //! | `F` position, in slot 0, from format level 2 on | | how far the changes of another cluster are applied |
 //! | `C` progress, in slot 0, from format level 4 on | | how many slots have no record with a large value in it |
 //! | `J` job, in the database's first slot, from format level 4 on | the job's place | its id, and its last due time that has taken effect |
@@ -192,6 +193,14 @@ pub fn receipt(slot: Slot, client: [u8; 16], sequence: u64) -> Vec<u8> {
     key
 }
 
+/// Returns the temporary key that names the author of a transaction in the change stream. `transaction` must be unique.
+pub fn author(slot: u16, transaction: &[u8]) -> Vec<u8> {
+    [&slot.to_be_bytes()[..], &[AUTHOR], transaction].concat()
+}
+
+/// Partitions treat a key of this kind as the header of its transaction.
+const AUTHOR: u8 = b'A';
+
 /// The key that says how far the changes of another cluster are applied.
 pub const REPLAY_POSITION: [u8; PREFIX_BYTES] = [0, 0, POSITION];
 const POSITION: u8 = b'F';
@@ -249,6 +258,7 @@ pub fn is_of_graph(key: &[u8]) -> bool {
     let kind = kind_of(key).unwrap_or_default();
     ![
         Kind::Receipt.byte(),
+        AUTHOR,
         POSITION,
         CONVERSION,
         JOB,
@@ -268,6 +278,10 @@ pub fn is_node(key: &[u8]) -> bool {
 /// Returns whether a key holds the record of a node or of an edge.
 pub fn is_record(key: &[u8]) -> bool {
     kind_of(key).is_some_and(|kind| RECORD_KINDS.contains(&kind))
+}
+
+pub fn is_author(key: &[u8]) -> bool {
+    kind_of(key) == Some(AUTHOR)
 }
 
 pub fn is_large_value(key: &[u8]) -> bool {

@@ -177,6 +177,19 @@ impl Caller {
             home: profile.and_then(|profile| profile.home.clone()),
         })
     }
+
+    /// Returns the name of [that user](Self::user) without looking up the roles.
+    pub fn user_name(&self) -> Option<&str> {
+        match &self.principal {
+            Principal::User { .. } | Principal::Subject(_) => Some(self.name()),
+            Principal::Anonymous | Principal::Member | Principal::Operator | Principal::Issuer(_) => None,
+        }
+    }
+
+    /// Returns the name of the admin who acts as that user.
+    pub fn impersonated_by(&self) -> Option<&str> {
+        self.impersonated_by.as_deref()
+    }
 }
 
 fn names_of_databases(catalogue: &Catalogue) -> impl Iterator<Item = &str> {

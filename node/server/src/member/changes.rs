@@ -109,6 +109,10 @@ async fn tell_partitions(running: &MemberRuntime, catalogue: &Catalogue) -> anyh
     let kinds = if is_enabled { RECORD_KINDS.to_vec() } else { Vec::new() };
     let request = Request::SetChanges(Recording { stream, kinds });
     call_everywhere(running.router.as_ref(), request).await?;
+    if is_enabled {
+        let gateway = running.gateway().context("this member does not serve yet")?;
+        gateway.fence_writers_without_authors().await?;
+    }
     let start = running.timestamps.take().await?;
     running
         .meta_client

@@ -108,7 +108,8 @@ impl ClusterService for ClientEndpoint {
         let asked = gateway.clone();
         let route = self.route(request.metadata());
         let (_, admitted, request) = request.into_parts();
-        let request = convert::operation_request(request).map_err(invalid)?;
+        let user = caller_of(&admitted)?.0.user_name().unwrap_or_default();
+        let request = convert::operation_request(request, user).map_err(invalid)?;
         if !gateway.knows_vectors()
             && request
                 .operations

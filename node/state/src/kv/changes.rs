@@ -2,11 +2,15 @@
 //!
 //! A row is empty. Its place is the commit timestamp, a rank and the written key. The states before and after the change are the
 //! versions of that key, so the rows are dropped by the same floor.
+//!
+//! From format level 4, a transaction can write a temporary *header* key that describes it. Its row precedes the transaction's
+//! other rows in all partitions.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::command::{Key, Op};
+use super::floors::version_floor;
 use super::intents::{MetIntent, one_of_each_transaction};
 use super::keys::{self, Scalar};
 use super::read::{Known, Seen, see};
@@ -14,6 +18,11 @@ use super::span::kind_of;
 use super::versions::stored_at;
 use crate::ids::Timestamp;
 use crate::store::{Read, StoreError, Write};
+
+/// The kind of a header key. No earlier format level has keys of this kind.
+const HEADER_KIND: u8 = b'A';
+/// These bytes take the place of the rank in the row of a header. They sort before rank 0 with any key, because no kind is 0.
+const HEADER_RANK: [u8; 4] = [0; 4];
 
 /// Which writes a partition records.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -66,6 +75,9 @@ impl Recording {
 
     /// The rank puts deletions first, in the reverse order of the kinds, so that a transaction can be replayed in this order.
     pub(super) fn add(&self, store: &mut dyn Write, at: Timestamp, key: &[u8], op: &Op) -> Result<(), StoreError> {
+        if !self.kinds.is_empty() && kind_of(key) == Some(HEADER_KIND) && matches!(op, Op::PutTemporary(_)) {
+            return store.put(&keys::change(at, &[&HEADER_RANK, key].concat()), &[]);
+        }
         let Some(position) = self.kinds.iter().position(|kind| kind_of(key) == Some(*kind)) else {
             return Ok(());
         };
@@ -93,7 +105,13 @@ impl ChangePlace {
     }
 
     pub fn key(&self) -> &[u8] {
-        self.within.get(1..).unwrap_or_default()
+        let rank_bytes = if self.is_header() { HEADER_RANK.len() } else { 1 };
+        self.within.get(rank_bytes..).unwrap_or_default()
+    }
+
+    /// Returns whether this is the place of the key that describes a transaction.
+    pub fn is_header(&self) -> bool {
+        self.within.starts_with(&HEADER_RANK)
     }
 }
 
@@ -143,6 +161,23 @@ pub fn changes_at(
         page.changes.push(change);
     }
     Ok(page)
+}
+
+/// Returns a timestamp after which the partition has no change up to a snapshot. It is that of the last change, or the version
+/// floor if no later change is kept. The answer holds only if nothing is [`unrecorded`].
+pub fn last_change(view: &dyn Read, snapshot: Timestamp) -> Result<Timestamp, StoreError> {
+    let mut last = version_floor(view)?.min(snapshot);
+    let mut at_most = snapshot;
+    // The store scans only forwards, so this bisects the timestamps.
+    while last < at_most {
+        let middle = Timestamp(last.0 + (at_most.0 - last.0).div_ceil(2));
+        let (_, end) = keys::changes_up_to(at_most);
+        match view.scan(&keys::change(middle, &[]), &end)?.next().transpose()? {
+            Some((row, _)) => last = keys::parse_change(&row)?.0,
+            None => at_most = Timestamp(middle.0 - 1),
+        }
+    }
+    Ok(last)
 }
 
 /// Returns the places of up to `count` rows at or below a timestamp.

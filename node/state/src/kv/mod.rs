@@ -35,7 +35,7 @@ mod versions;
 pub mod writes;
 
 pub use apply::PartitionMachine;
-pub use changes::{Change, ChangePage, ChangePlace, Recording, changes_at, unrecorded};
+pub use changes::{Change, ChangePage, ChangePlace, Recording, changes_at, last_change, unrecorded};
 pub use check_txn::{Status, status};
 pub use command::{
     Answer, CheckTxn, Command, CommitOnePhase, Condition, ConditionKind, Decided, FormatError, Key, OnePhaseAnswer, Op,

@@ -78,6 +78,8 @@ pub const LEVEL_OF_MERGES: u32 = 4;
 ///
 /// A cluster that is founded at this level also has stricter defaults for new users and for the audit log.
 pub const LEVEL_OF_TENANTS: u32 = 4;
+/// The change stream has the users and the metadata of transactions, and partitions tell their last change.
+pub const LEVEL_OF_AUTHORS: u32 = 4;
 /// One member holds the projections of the graph algorithms for all others.
 pub const LEVEL_OF_PROJECTIONS: u32 = 3;
 /// A value can be a vector or a UUID.

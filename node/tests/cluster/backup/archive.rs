@@ -3,7 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::process::Child;
 
-use kotoba_graph::change::time_text;
+use kotoba_graph::change::{Author, Batch, time_text};
+use kotoba_graph::key::is_author;
 use kotoba_harness::bolt::{Bolt, map};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::command::{ended, kill};
@@ -13,6 +14,7 @@ use super::follower::Pair;
 use super::{command, done, files, fill, graph, lines, refused};
 use crate::changes::recording;
 use crate::changes::workload::{Workload, execute};
+use crate::databases::query_in;
 
 pub fn archiver(cluster: &Cluster, folder: &Path) -> Child {
     command(cluster, folder, "backup archive store --interval-s 1")
@@ -108,6 +110,53 @@ fn a_restore_reaches_the_moment_before_a_mistaken_deletion() {
         assert!((1..count / 2).contains(&objects(folder).len()));
         done(command(&source, folder, "backup drill store")).await;
     });
+}
+
+#[test]
+fn an_archive_keeps_the_authors_and_a_restore_and_a_follower_pass_over_them() {
+    run(async {
+        let (source, folder) = (recording(1).await, tempfile::tempdir().unwrap());
+        let folder = folder.path();
+        crate::databases::wait_for_level(&source).await;
+        let bolt = &mut Bolt::connect(source.bolt(1));
+        let of_shop = || map([("tx_metadata", map([("app", "shop".into())]))]);
+        bolt.query_with("CREATE (:Saved)", of_shop()).unwrap();
+        done(command(&source, folder, "backup create store")).await;
+        let pair = Pair::new(source, 1).await;
+        let (source, running) = (&pair.source, [archiver(&pair.source, folder), pair.run()]);
+        // This transaction takes several pages.
+        let large = "UNWIND range(1, 30) AS k CREATE (:Item {text: apoc.text.repeat(randomUUID(), 3000)})";
+        bolt.query_with(large, of_shop()).unwrap();
+        archived(source, folder, "CREATE (:Anonymous)").await;
+        pair.caught_up().await;
+        running.into_iter().for_each(kill);
+
+        let mut authors = Vec::new();
+        for (.., path) in objects(folder) {
+            let batch = batch_in(&std::fs::read(path).unwrap());
+            let headers = batch.iter().map(Result::unwrap).filter(|change| is_author(change.key));
+            authors.extend(headers.map(|header| Author::decode(header.after.unwrap()).unwrap().metadata));
+        }
+        assert_eq!(authors, [[("app".to_owned(), "shop".into())].into()]);
+
+        pair.assert_equal().await;
+        let restored = Cluster::of(1).await;
+        done(command(&restored, folder, "restore store --to latest")).await;
+        assert!(graph(&restored.client(), None).await == graph(&source.client(), None).await);
+        let line = "restore store --to latest --database neo4j --as copy";
+        done(command(&restored, folder, line)).await;
+        let count = "MATCH (n) RETURN count(n)";
+        assert_eq!(query_in(&mut Bolt::connect(restored.bolt(1)), "copy", count), "32");
+    });
+}
+
+/// An object has four bytes of its format, a checksum, and the compressed contents, which begin with the batch.
+fn batch_in(object: &[u8]) -> Batch {
+    let mut contents = Vec::new();
+    let mut decoder = ruzstd::decoding::StreamingDecoder::new(&object[4 + 32..]).unwrap();
+    std::io::Read::read_to_end(&mut decoder, &mut contents).unwrap();
+    let length_bytes = 1 + contents.iter().take_while(|byte| **byte >= 0x80).count();
+    Batch::decode(&contents[length_bytes..]).unwrap()
 }
 
 #[test]

@@ -107,7 +107,8 @@ fn events_have_neo4js_shape_and_an_order_in_which_they_can_be_replayed() {
                 "[{select: 'n'}, {select: 'n', lables: ['Person']}]",
                 "selector 2 is invalid: this kind of selector has no field `lables`",
             ),
-            ("[{select: 'n', executingUser: 'ada'}]", "commits record neither"),
+            ("[{select: 'n', executingUser: 7}]", "must be a string"),
+            ("[{select: 'n', txMetadata: 'shop'}]", "must be a map"),
             ("[{select: 'n', labels: 'Person'}]", "list of strings"),
             ("[7]", "must be a map"),
         ] {

@@ -1,5 +1,6 @@
 //! The change stream, as a consumer reads it over Bolt.
 
+mod authors;
 mod events;
 mod faults;
 mod past;

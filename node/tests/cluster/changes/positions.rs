@@ -106,12 +106,18 @@ fn bad_positions_and_a_pause_are_refused_with_what_to_do() {
 
 /// Moves the cluster's time, and writes so that the timeline has it.
 async fn let_minutes_pass(cluster: &Cluster, bolt: &mut Bolt, minutes: i64) {
+    let_minutes_pass_beside(cluster, bolt, minutes, &["MERGE (n:Clock) SET n.tick = rand()"]).await;
+}
+
+async fn let_minutes_pass_beside(cluster: &Cluster, bolt: &mut Bolt, minutes: i64, statements: &[&str]) {
     cluster.clock(1).set_ahead_ms(minutes * 60_000);
     let timeline = cluster.running(1).meta_client.timeline.clone();
     let wanted_ms = cluster.running(1).clock.now_ms();
     let bolt = std::cell::RefCell::new(bolt);
     until("the new time in the timeline", || async {
-        bolt.borrow_mut().query("MERGE (n:Clock) SET n.tick = rand()");
+        for statement in statements {
+            bolt.borrow_mut().query(statement);
+        }
         let newest = timeline
             .read(|_, view| kotoba_state::meta::timeline::newest(view))
             .await
@@ -128,6 +134,37 @@ async fn becomes_too_old(bolt: &mut Bolt, from: &str) {
     })
     .await;
     assert_eq!(last_word(&failure), "ScanFailure");
+}
+
+#[test]
+fn the_current_position_and_the_last_transaction_stand_still_without_changes_and_do_not_expire() {
+    simulate(async {
+        let cluster = recording(1).await;
+        crate::databases::wait_for_level(&cluster).await;
+        let bolt = &mut Bolt::connect(cluster.bolt(1));
+        let start = position(bolt, "current");
+        assert_eq!(position(bolt, "current"), start);
+        bolt.query("CREATE (:Item)-[:TO]->(:Item)");
+        let current = position(bolt, "current");
+        bolt.query("MATCH (n) RETURN count(n)");
+        bolt.query("CREATE INDEX FOR (n:Item) ON (n.k)");
+        bolt.query("CALL db.awaitIndexes()");
+        assert_eq!(position(bolt, "current"), current);
+        assert_eq!(changes(bolt, &current).unwrap(), []);
+        let last = changes(bolt, &start).unwrap().pop().unwrap();
+        let shown = bolt.query("SHOW DATABASE neo4j YIELD lastCommittedTxn");
+        assert_eq!(shown, last.tx_id.to_string());
+
+        // A consumer that follows the current position outlasts the retention, although nothing is changed.
+        let mut from = current.clone();
+        for minutes in [40, 80, 120] {
+            let statements = ["CREATE INDEX idle FOR (n:Idle) ON (n.k)", "DROP INDEX idle"];
+            let_minutes_pass_beside(&cluster, bolt, minutes, &statements).await;
+            assert_eq!(poll(bolt, &mut from, 10), []);
+        }
+        becomes_too_old(bolt, &current).await;
+        assert_eq!(changes(bolt, &from).unwrap(), []);
+    });
 }
 
 #[test]

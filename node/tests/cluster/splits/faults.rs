@@ -318,6 +318,7 @@ fn a_writer_with_an_old_schema_is_fenced_in_every_half() {
                 writes: [(key, kotoba_state::kv::Op::Delete)].into(),
                 conditions: Vec::new(),
                 schema_version: Some(schema_version),
+                author: None,
             };
             coordinator.begin().commit(writes).await
         };

@@ -101,10 +101,15 @@ impl<'a> Transaction<'a> {
     }
 
     /// As [`Transaction::commit`], for so many transactions that share it. One that failed was one attempt.
-    pub(super) fn commit_for(mut self, writes: Writes, sharing: u64) -> BoxFuture<'a, Result<Timestamp, CommitError>> {
+    pub(super) fn commit_for(
+        mut self,
+        mut writes: Writes,
+        sharing: u64,
+    ) -> BoxFuture<'a, Result<Timestamp, CommitError>> {
         Box::pin(async move {
             let (outcomes, database) = (self.coordinator.outcomes(), self.coordinator.database);
             self.coordinator.check_slots(&writes)?;
+            writes.write_author(self.id);
             let writes = self.coordinator.stored_writes(writes);
             if !database.is_default() {
                 self.spans = self.spans.drain(..).map(|span| stored_span(database, span)).collect();

@@ -1,4 +1,5 @@
-//! The queues of group commit: one for each partition, and one for transactions that write several.
+//! The queues of group commit: one for each partition, and one for transactions that write several. While changes are
+//! recorded, each author has queues of its own.
 //!
 //! A queue has one commit in flight; transactions that arrive meanwhile form the next group, so a single client never waits. Clients
 //! that were answered together come back together: after a large group the next one lingers for them, unless that failed last time.
@@ -33,6 +34,8 @@ pub struct QueueId {
     /// The one that all of it is in; none where several take part.
     pub partition: Option<PartitionId>,
     pub durability: Durability,
+    /// The digest of the author, because the change stream has one author for each commit.
+    pub author: Option<[u8; 32]>,
 }
 
 /// A transaction that waits, and where its result goes.
@@ -233,7 +236,7 @@ impl WriteSet {
     }
 }
 
-/// Writes and conditions of all of them.
+/// Returns the writes and conditions of all of these transactions, which have the same author.
 pub fn merge<'w>(sharing: impl Iterator<Item = &'w Writes>) -> Writes {
     let mut merged = Writes::default();
     let mut conditions: BTreeMap<(&Key, ConditionKind), Condition> = BTreeMap::new();
@@ -241,6 +244,7 @@ pub fn merge<'w>(sharing: impl Iterator<Item = &'w Writes>) -> Writes {
         let cloned = writes.writes.iter().map(|(key, op)| (key.clone(), op.clone()));
         merged.writes.extend(cloned);
         merged.schema_version = merged.schema_version.into_iter().chain(writes.schema_version).min();
+        merged.author.clone_from(&writes.author);
         for condition in &writes.conditions {
             // Only where each would see to it is it not looked at again.
             let known = conditions
@@ -263,6 +267,7 @@ mod tests {
         database: DatabaseId::DEFAULT,
         partition: None,
         durability: Durability::Quorum,
+        author: None,
     };
 
     fn key(name: usize) -> Key {
@@ -280,6 +285,7 @@ mod tests {
     fn writes(written: usize, required: &[usize]) -> Writes {
         Writes {
             schema_version: None,
+            author: None,
             writes: [(key(written), Op::Put(vec![0; 10]))].into(),
             conditions: required.iter().map(|name| condition(*name, true)).collect(),
         }

@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::future::{BoxFuture, join_all};
+use kotoba_graph::change::StoredAuthor;
 use kotoba_state::ids::{PartitionId, Timestamp};
 use kotoba_state::kv::Key;
 use tokio::sync::oneshot;
@@ -77,6 +78,7 @@ impl Coordinator {
                 database: self.database,
                 partition: partition.filter(|_| !goes_along),
                 durability,
+                author: writes.author.as_ref().map(StoredAuthor::digest),
             };
             self.share(queue_id, writes).await
         })

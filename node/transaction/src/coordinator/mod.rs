@@ -31,10 +31,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 pub use fetched::Fetched;
 use group_commit::GroupCommit;
 use kotoba_cache::NodeCacheBudget;
-use kotoba_graph::key::DatabaseId;
+use kotoba_graph::change::StoredAuthor;
+use kotoba_graph::key::{self, DatabaseId};
 use kotoba_graph::placement::DatabaseSlots;
 use kotoba_state::ids::{MemberId, PartitionId, Timestamp};
-use kotoba_state::kv::{Condition, ConditionKind, Key, Op, Resolved, Span, TxnHead, TxnId};
+use kotoba_state::kv::{Condition, ConditionKind, Key, Op, Resolved, Span, TxnHead, TxnId, slot_of};
 use kotoba_state::placement::Layout;
 use local_views::LaggingReplicas;
 pub use local_views::{FEW_PARTITIONS, LocalViews};
@@ -172,6 +173,8 @@ pub struct Writes {
     /// The version of the schema whose index entries are among the writes. They conflict with the fence of the next one.
     /// With a version, they are also refused once the database is dropped.
     pub schema_version: Option<u64>,
+    /// The change stream names this author. Transactions with different authors never share a commit.
+    pub author: Option<StoredAuthor>,
 }
 
 impl Writes {
@@ -180,6 +183,19 @@ impl Writes {
         let required = self.conditions.iter().map(|condition| condition.key.len());
         let written = self.writes.iter().map(|(key, op)| key.len() + op.size_bytes());
         required.chain(written).sum()
+    }
+
+    /// Turns the author into a write beside one of the records, so that it adds no partition to the commit.
+    fn write_author(&mut self, transaction: TxnId) {
+        let Some(author) = self.author.take() else {
+            return;
+        };
+        let Some(record) = self.writes.keys().find(|key| key::is_record(key)) else {
+            return;
+        };
+        let unique = postcard::to_extend(&transaction, Vec::new()).expect("a vector takes every byte");
+        let key = key::author(slot_of(record), &unique);
+        self.writes.insert(key, Op::PutTemporary(author.as_bytes().to_vec()));
     }
 
     /// Whether something has to exist, as the nodes of a new edge do.

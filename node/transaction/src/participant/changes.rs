@@ -2,7 +2,9 @@
 
 use kotoba_graph::sound;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::kv::{ChangePlace, Known, Recording, Span, changes_at, slot_key, unrecorded, version_floor};
+use kotoba_state::kv::{
+    ChangePlace, Known, Recording, Span, changes_at, last_change, slot_key, unrecorded, version_floor,
+};
 use kotoba_state::store::{Read as View, StoreError};
 
 use super::small::Size;
@@ -23,11 +25,6 @@ impl PartitionLeader {
     ) -> Result<Reply, Failure> {
         // A stale read is wrong once, but a change that is missed is missed for ever. So the lease is not trusted here.
         self.group.read_barrier().await.map_err(failure)?;
-        let (first, last) = self.partitions.slots_of(self.partition);
-        let all_keys = Span::Range {
-            from: slot_key(first, &[]),
-            to: slot_key(last + 1, &[]),
-        };
         let look = move |view: &dyn View, known: &Known| {
             if Recording::load(view)?.stream != stream {
                 return Ok(Evaluated::Answers(None));
@@ -50,9 +47,32 @@ impl PartitionLeader {
             }
             Ok(Evaluated::Answers(Some(page)))
         };
-        self.look(snapshot, &[all_keys], Size::Large, look)
+        self.look(snapshot, &[self.all_keys()], Size::Large, look)
             .await
             .map(Reply::Changes)
+    }
+
+    /// Follows the rules of a page of changes, because a consumer that continues from too early a position repeats changes.
+    pub(super) async fn read_last_change(&self, snapshot: Timestamp) -> Result<Reply, Failure> {
+        self.group.read_barrier().await.map_err(failure)?;
+        let look = move |view: &dyn View, known: &Known| {
+            let unrecorded = unrecorded(view, snapshot, known)?;
+            if !unrecorded.is_empty() {
+                return Ok(Evaluated::Blocked(unrecorded));
+            }
+            last_change(view, snapshot).map(Evaluated::Answers)
+        };
+        self.look(snapshot, &[self.all_keys()], Size::Large, look)
+            .await
+            .map(Reply::LastChange)
+    }
+
+    fn all_keys(&self) -> Span {
+        let (first, last) = self.partitions.slots_of(self.partition);
+        Span::Range {
+            from: slot_key(first, &[]),
+            to: slot_key(last + 1, &[]),
+        }
     }
 
     pub(super) async fn read_floor(&self) -> Result<Reply, Failure> {

@@ -197,6 +197,7 @@ impl PartitionLeader {
                     | Request::ReadLive { .. }
                     | Request::ReadChanges { .. }
                     | Request::ReadFloor
+                    | Request::LastChange { .. }
                     | Request::History { .. }
                     | Request::Refresh(_)
                     | Request::CheckTxn { .. }
@@ -283,6 +284,7 @@ impl PartitionLeader {
                 max_bytes,
             } => Box::pin(self.read_changes(stream, from, snapshot, max_bytes)).await,
             Request::ReadFloor => self.read_floor().await,
+            Request::LastChange { snapshot } => Box::pin(self.read_last_change(snapshot)).await,
             Request::Receive(page) => Box::pin(self.receive(Command::Receive(page))).await,
             Request::ReceiveFrom { parent, page } => {
                 Box::pin(self.receive(Command::ReceiveFrom { parent, page })).await

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
+use kotoba_graph::change::Author;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Command, ConditionKind, Key, Prepare, PrepareAnswer};
 use kotoba_transaction::{CommitError, Coordinator, Durability, Reply, Request, Writes};
@@ -64,6 +65,24 @@ async fn what_comes_together_commits_together() {
             assert_eq!(cluster.read_now(&half).await.as_deref(), Some("here"), "{name}");
         }
     }
+}
+
+#[tokio::test]
+async fn transactions_share_a_commit_only_with_their_own_author() {
+    let cluster = Cluster::new(2);
+    let coordinator = cluster.coordinator();
+    let users = ["", "ada", "bob"];
+    let of_user = |name: usize| Writes {
+        author: Author::of_user(users[name % users.len()]).encode(),
+        ..both(&halves(&cluster, name))
+    };
+    let told = commit_behind(&cluster, &coordinator, (0..MANY).map(of_user).collect()).await;
+    let mut user_at = std::collections::BTreeMap::new();
+    for (name, commit_ts) in told.into_iter().enumerate() {
+        let user = users[name % users.len()];
+        assert_eq!(*user_at.entry(commit_ts.unwrap()).or_insert(user), user);
+    }
+    assert!(user_at.len() <= 2 * users.len(), "{user_at:?}");
 }
 
 /// One more entry of one partition's log would cost more than what it adds to those that are written anyway.

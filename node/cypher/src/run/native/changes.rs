@@ -14,6 +14,11 @@ pub async fn position(call: &Invocation<'_>, request: Request) -> Result<()> {
     call.give([position.into()]).await
 }
 
+pub async fn last_change(call: &Invocation<'_>) -> Result<()> {
+    let row = call.context.ask(Request::LastCommitted).await.into_rows().concat();
+    call.give(Vec::from_iter(row.into_iter().map(Datum::from))).await
+}
+
 pub async fn query(call: &Invocation<'_>) -> Result<()> {
     let from = call.arguments[0].as_str().unwrap_or_default().to_owned();
     call.context.meter.check(call.arguments[1].converted_bytes())?;

@@ -157,6 +157,7 @@ impl Gateway {
             writes: [(key, Op::Put(value))].into(),
             conditions: Vec::new(),
             schema_version,
+            author: None,
         };
         self.coordinator.resume(snapshot, Vec::new()).commit(writes).await?;
         Ok(())

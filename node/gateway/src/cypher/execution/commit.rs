@@ -111,6 +111,7 @@ impl Attempt {
         let has_claims = !claims.is_empty();
         writes.conditions.extend(claims);
         writes.writes.extend(progress.map(|(key, value)| (key, Op::Put(value))));
+        writes.author = self.gateway.recorded_author(|| self.activity.author());
         self.claims_unread = false;
         let error = match self.send(writes, &schema).await {
             Ok(bookmark) => {

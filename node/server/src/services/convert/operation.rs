@@ -15,8 +15,8 @@ use kotoba_transaction::Durability;
 use kotoba_wire::{Invalid, properties_from};
 use prost::Message;
 
-/// A request as it was sent.
-pub fn operation_request(sent: v1::ExecuteOperationRequest) -> Result<OperationRequest, Invalid> {
+/// Converts a request that this user has sent.
+pub fn operation_request(sent: v1::ExecuteOperationRequest, user: &str) -> Result<OperationRequest, Invalid> {
     if v1::Consistency::try_from(sent.consistency).is_err() {
         return Err(Invalid::new("consistency", "is of a kind this version does not know"));
     }
@@ -45,6 +45,7 @@ pub fn operation_request(sent: v1::ExecuteOperationRequest) -> Result<OperationR
         sizes: sent.operations.iter().map(Message::encoded_len).collect(),
         operations: operations(sent.operations)?,
         number,
+        user: user.to_owned(),
     })
 }
 

@@ -1,7 +1,7 @@
 //! Change rows: what is recorded, in which order, and when it goes.
 
 use super::*;
-use crate::kv::{ChangePlace, Floors, Recording, changes_at, droppable, unrecorded};
+use crate::kv::{ChangePlace, Floors, Recording, changes_at, droppable, last_change, unrecorded};
 
 fn record(partition: &mut Partition, stream: u64, kinds: &[u8]) {
     let kinds = kinds.to_vec();
@@ -58,6 +58,38 @@ fn a_transaction_lists_its_deletions_first_and_only_the_recorded_kinds() {
             "30 zzN2 y>z"
         ]
     );
+}
+
+#[test]
+fn the_header_of_a_transaction_precedes_its_changes_in_all_slots() {
+    let header = |name: &str| (key(name), Op::PutTemporary(b"ada".to_vec()));
+    let mut partition = Partition::default();
+    partition.wrote(1, 10, [header("zzA1"), put_value("\0\0O1", "e")]);
+    record(&mut partition, 1, b"NO");
+    partition.wrote(2, 20, [header("zzA2"), delete("\0\0O1")]);
+    // The drop of a database deletes all its keys.
+    partition.wrote(3, 30, [delete("zzA2")]);
+    assert_eq!(changes(&partition, 0), ["20 zzA2 ->ada", "20 \0\0O1 e>-"]);
+}
+
+#[test]
+fn the_last_change_is_found_at_every_snapshot_and_is_never_below_the_floor() {
+    let mut partition = Partition::default();
+    record(&mut partition, 1, b"N");
+    let commits = [10, 11, 20, 47];
+    for commit_ts in commits {
+        partition.wrote(commit_ts, commit_ts, [put(&format!("aaN{commit_ts}"))]);
+    }
+    partition.wrote(50, 50, [put("aaL1")]);
+    for floor in [0, 15, 60] {
+        partition.record_floor(floor);
+        partition.version_floor(floor, 100);
+        for snapshot in floor..70 {
+            let last = commits.into_iter().rfind(|commit_ts| *commit_ts <= snapshot);
+            let expected = last.unwrap_or(0).max(floor);
+            assert_eq!(last_change(&partition.store, ts(snapshot)).unwrap(), ts(expected));
+        }
+    }
 }
 
 #[test]

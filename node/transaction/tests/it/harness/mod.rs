@@ -394,6 +394,7 @@ pub fn delete(key: &Key) -> (Key, Op) {
 pub fn only(writes: impl IntoIterator<Item = (Key, Op)>) -> Writes {
     Writes {
         schema_version: None,
+        author: None,
         writes: writes.into_iter().collect(),
         conditions: Vec::new(),
     }

@@ -121,12 +121,128 @@ RETURN true AS success
 // Does nothing, because the planner renews its statistics by itself.
 FINISH
 
+// READ db.resampleIndex(indexName :: STRING)
+// Checks that the index exists, and does nothing else for the same reason.
+
+// READ db.prepareForReplanning(timeOutSeconds = 300 :: INTEGER)
+// Does the same as `db.clearQueryCaches`. It has nothing to wait for.
+CALL apoc.util.validate(timeOutSeconds IS NULL, 'timeOutSeconds must not be null', [])
+CALL db.clearQueryCaches() YIELD value FINISH
+
+// WRITE db.createLabel(newLabel :: STRING)
+// Checks the name of a label. A label exists as long as a node has it, so nothing is created.
+
+// WRITE db.createRelationshipType(newRelationshipType :: STRING)
+// Does the same for a relationship type.
+
+// WRITE db.createProperty(newProperty :: STRING)
+// Does the same for a property key.
+
 // DBMS dbms.info() :: (id :: STRING, name :: STRING, creationDate :: STRING)
 // Returns the name of the system database. The other columns are null.
 RETURN null AS id, 'system' AS name, null AS creationDate
 
+// DBMS tx.getMetaData() :: (metadata :: MAP)
+// Returns the metadata of the current transaction.
+
 // DBMS tx.setMetaData(data :: MAP)
-// Sets the metadata that `SHOW TRANSACTIONS` shows for the current transaction.
+// Replaces the [metadata](../changes.md#users-and-metadata) of the current transaction.
+
+// [Statistics]
+
+// READ db.stats.retrieve(section :: STRING, config = {} :: MAP) :: (section :: STRING, data :: MAP)
+// Returns a section of the statistics. `GRAPH COUNTS` reads all relationships, and has null for the sizes of indexes. `TOKENS`
+// and `META` list and count the names in use. `QUERIES` needs the role `admin`, and has a row for each text in this database's
+// [statistics of statements](../transactions.md#statement-statistics), without plans and single invocations.
+CALL kotoba.statisticsSection(section, false) YIELD name
+CALL (name, config) {
+  WITH config WHERE name = 'QUERIES'
+  CALL apoc.util.validate(config IS NULL, 'config must not be null', [])
+  WITH config.maxInvocations AS most WHERE 'maxInvocations' IN keys(config)
+  CALL apoc.util.validate(NOT (most IS :: INTEGER NOT NULL AND most >= 0), 'maxInvocations must be an integer that is not negative', [])
+}
+CALL (name) {
+  WITH name WHERE name = 'GRAPH COUNTS'
+  CALL kotoba.graphCounts() YIELD data
+  RETURN data
+  UNION ALL
+  WITH name WHERE name IN ['TOKENS', 'META']
+  WITH name,
+    COLLECT { CALL db.labels() YIELD label RETURN label } AS labels,
+    COLLECT { CALL db.relationshipTypes() YIELD relationshipType RETURN relationshipType } AS types,
+    COLLECT { CALL db.propertyKeys() YIELD propertyKey RETURN propertyKey } AS propertyKeys
+  RETURN CASE name
+    WHEN 'TOKENS' THEN {labels: labels, relationshipTypes: types, propertyKeys: propertyKeys}
+    ELSE {
+      graphToken: null, retrieveTime: datetime.realtime(), labelCount: size(labels), relationshipTypeCount: size(types),
+      propertyKeyCount: size(propertyKeys), internal: {}, system: {}
+    }
+  END AS data
+  UNION ALL
+  WITH name WHERE name = 'QUERIES'
+  CALL db.info() YIELD name AS ownDatabase
+  CALL kotoba.statementStatistics(false, true) YIELD statement, calls, totalMs, longestMs, database
+  WHERE database = ownDatabase AND calls > 0
+  RETURN {
+    query: statement, queryExecutionPlan: {}, estimatedRows: [], invocations: [],
+    invocationSummary: {
+      invocationCount: calls,
+      compileTimeInUs: {min: null, avg: null, max: null},
+      executionTimeInUs: {min: null, avg: toInteger(totalMs * 1000 / calls), max: toInteger(longestMs * 1000)}
+    }
+  } AS data
+}
+RETURN name AS section, data
+
+// READ db.stats.retrieveAllAnonymized(graphToken :: STRING, config = {} :: MAP) :: (section :: STRING, data :: MAP)
+// Returns the sections `META` and `GRAPH COUNTS`, with numbers in the place of labels, types and property keys. It leaves out
+// `QUERIES`, whose texts have such names.
+CALL apoc.util.validate(coalesce(graphToken, '') = '', 'graphToken must not be empty', [])
+CALL db.stats.retrieve('META') YIELD section, data
+RETURN section, data{.*, graphToken: graphToken} AS data
+UNION ALL
+CALL kotoba.graphCounts() YIELD data
+WITH data, data.nodes + data.relationships + data.indexes + data.constraints AS entries
+WITH data,
+  COLLECT {
+    UNWIND entries AS entry UNWIND coalesce(entry.labels, entry.label) AS name RETURN DISTINCT name
+  } AS labels,
+  COLLECT {
+    UNWIND entries AS entry UNWIND coalesce(entry.relationshipTypes, entry.relationshipType) AS name RETURN DISTINCT name
+  } AS types,
+  COLLECT { UNWIND entries AS entry UNWIND entry.properties AS name RETURN DISTINCT name } AS propertyKeys
+UNWIND keys(data) AS kind
+WITH kind, [entry IN data[kind] | apoc.map.fromPairs([key IN keys(entry) | [key, CASE key
+  WHEN 'label', 'startLabel', 'endLabel' THEN 'L' + apoc.coll.indexOf(labels, entry[key])
+  WHEN 'labels' THEN [name IN entry[key] | 'L' + apoc.coll.indexOf(labels, name)]
+  WHEN 'relationshipType' THEN 'R' + apoc.coll.indexOf(types, entry[key])
+  WHEN 'relationshipTypes' THEN [name IN entry[key] | 'R' + apoc.coll.indexOf(types, name)]
+  WHEN 'properties' THEN [name IN entry[key] | 'p' + apoc.coll.indexOf(propertyKeys, name)]
+  ELSE entry[key]
+END]])] AS anonymized
+RETURN 'GRAPH COUNTS' AS section, apoc.map.fromPairs(collect([kind, anonymized])) AS data
+
+// READ db.stats.status() :: (section :: STRING, status :: STRING, data :: MAP)
+// Says that the section `QUERIES` is being collected, which is always true.
+RETURN 'QUERIES' AS section, 'collecting' AS status, {} AS data
+
+// READ db.stats.collect(section :: STRING, config = {} :: MAP) :: (section :: STRING, success :: BOOLEAN, message :: STRING)
+// Confirms that the section `QUERIES` is being collected. A `durationSeconds` that would end the collection is refused.
+CALL kotoba.statisticsSection(section, true) YIELD name
+CALL apoc.util.validate(coalesce(toFloatOrNull(config.durationSeconds), 0) > 0,
+  'durationSeconds cannot be used, because the statistics of statements are always collected', [])
+RETURN name AS section, true AS success, 'Collection is already ongoing.' AS message
+
+// READ db.stats.stop(section :: STRING) :: (section :: STRING, success :: BOOLEAN, message :: STRING)
+// Reports that the collection of the section `QUERIES` cannot be stopped.
+CALL kotoba.statisticsSection(section, true) YIELD name
+RETURN name AS section, false AS success, 'The statistics of statements are always collected.' AS message
+
+// READ db.stats.clear(section :: STRING) :: (section :: STRING, success :: BOOLEAN, message :: STRING)
+// Resets the statistics of statements, which are the section `QUERIES`, in all databases. It needs the role `admin`.
+CALL kotoba.statisticsSection(section, true) YIELD name
+CALL (name) { CALL kotoba.statementStatistics(true) YIELD calls RETURN count(*) AS cleared }
+RETURN name AS section, cleared >= 0 AS success, 'Data cleared.' AS message
 
 // [Search]
 
@@ -171,7 +287,7 @@ CALL db.create.setNodeVectorProperty(node, key, vector) RETURN node
 // [The change stream]
 
 // READ db.cdc.current() :: (id :: STRING)
-// Returns the position in the [change stream](../changes.md) that follows everything that the transaction sees.
+// Returns the position in the [change stream](../changes.md) that follows every change that the transaction sees.
 
 // READ db.cdc.earliest() :: (id :: STRING)
 // Returns the oldest position within the retention.
@@ -193,17 +309,18 @@ CALL db.create.setNodeVectorProperty(node, key, vector) RETURN node
 //   requestedPrimariesCount :: INTEGER, requestedSecondariesCount :: INTEGER, creationTime :: ZONED DATETIME,
 //   lastStartTime :: ZONED DATETIME, lastStopTime :: ZONED DATETIME, store :: STRING, lastCommittedTxn :: INTEGER,
 //   replicationLag :: INTEGER, options :: MAP, defaultLanguage :: STRING)
-// Describes the databases that the user may access, and `system`, like `SHOW DATABASES`. The columns from `databaseID`
-// to `replicationLag` are null.
+// Describes the databases that the user may access, and `system`, like `SHOW DATABASES`. `lastCommittedTxn` is the result of
+// `kotoba.lastChange`. The other columns from `databaseID` to `replicationLag` are null.
 CALL kotoba.settings(['server.bolt.advertised_address']) YIELD value AS address
+CALL kotoba.lastChange() YIELD txId
 CALL kotoba.databases() YIELD name, status, home, access, options
-WITH name, status, home, access, options, address, name = 'neo4j' AS isDefault
+WITH name, status, home, access, options, address, txId, name = 'neo4j' AS isDefault
 RETURN name, CASE name WHEN 'system' THEN 'system' ELSE 'standard' END AS type, [alias IN ['kotoba'] WHERE isDefault] AS aliases,
   access, status AS currentStatus, isDefault AS default, home, address, 'primary' AS role,
   true AS writer, 'online' AS requestedStatus, '' AS statusMessage, [] AS constituents, null AS databaseID, null AS serverID,
   null AS currentPrimariesCount, null AS currentSecondariesCount, null AS requestedPrimariesCount,
   null AS requestedSecondariesCount, null AS creationTime, null AS lastStartTime, null AS lastStopTime, null AS store,
-  null AS lastCommittedTxn, null AS replicationLag, options,
+  txId AS lastCommittedTxn, null AS replicationLag, options,
   COLLECT { CALL kotoba.settings(['db.query.default_language']) YIELD value RETURN replace(value, '_', ' ') }[0] AS defaultLanguage
 
 // DBMS dbms.showCurrentUser() :: (username :: STRING, roles :: LIST<STRING>, flags :: LIST<STRING>, user :: STRING)
@@ -236,6 +353,10 @@ RETURN name, description, value, isDynamic AS dynamic, defaultValue, startupValu
 CALL dbms.listConfig() YIELD name, description, value, dynamic, defaultValue, startupValue, explicitlySet, validValues
 WHERE split(name, '.')[0] IN ['client', 'dbms', 'server']
 RETURN name, description, value, dynamic, defaultValue, startupValue, explicitlySet, validValues
+
+// DBMS dbms.listCapabilities() :: (name :: STRING, description :: STRING, value :: ANY)
+// Returns no rows, like Neo4j's Community edition.
+UNWIND [] AS name RETURN name, null AS description, null AS value
 
 // DBMS dbms.queryJmx(query :: STRING) :: (name :: STRING, description :: STRING, attributes :: MAP)
 // Returns no rows, because there is no Java runtime. `cypher-shell` calls it for `:sysinfo`.
@@ -298,6 +419,50 @@ CASE WHEN labels <= 20 THEN 1000 WHEN labels <= 1000 THEN 20000 / labels ELSE 20
 
 // READ kotoba.labelCounts() :: (label :: STRING, count :: INTEGER)
 // Returns the number of nodes for each label.
+
+// READ kotoba.graphCounts() :: (data :: MAP)
+// Returns the section `GRAPH COUNTS` of `db.stats.retrieve`.
+CALL () { MATCH (node) RETURN count(node) AS nodeCount }
+CALL () { CALL kotoba.labelCounts() YIELD label, count RETURN collect({label: label, count: count}) AS byLabel }
+CALL () {
+  MATCH (source)-[rel]->(target)
+  WITH labels(source) AS sources, type(rel) AS type, labels(target) AS targets, count(*) AS count
+  UNWIND [{}] + [label IN sources | {startLabel: label}] + [label IN targets | {endLabel: label}] AS ends
+  WITH type, ends, sum(count) AS count
+  ORDER BY type, ends <> {}, coalesce(ends.startLabel, ends.endLabel), ends.startLabel
+  RETURN sum(CASE ends WHEN {} THEN count ELSE 0 END) AS relCount,
+    collect(ends{.*, relationshipType: type, count: count}) AS byType
+}
+RETURN {
+  nodes: [{count: nodeCount}] + byLabel,
+  relationships: [{count: relCount}] + byType,
+  indexes: COLLECT {
+    CALL db.indexes() YIELD type, entityType, labelsOrTypes, properties, indexProvider
+    WITH CASE entityType WHEN 'NODE' THEN {labels: labelsOrTypes} ELSE {relationshipTypes: labelsOrTypes} END AS subject,
+      type, properties, indexProvider
+    RETURN subject{
+      .*, properties: properties, indexType: type, indexProvider: indexProvider, totalSize: null, estimatedUniqueSize: null,
+      updatesSinceEstimation: null
+    }
+  },
+  constraints: COLLECT {
+    CALL db.constraints() YIELD type, entityType, labelsOrTypes, properties
+    WITH CASE entityType WHEN 'NODE' THEN {label: labelsOrTypes[0]} ELSE {relationshipType: labelsOrTypes[0]} END AS subject,
+      type, properties
+    RETURN subject{.*, properties: properties, type: CASE
+      WHEN type ENDS WITH 'UNIQUENESS' THEN 'Uniqueness constraint'
+      WHEN type ENDS WITH 'EXISTENCE' THEN 'Existence constraint'
+      WHEN type ENDS WITH 'KEY' THEN 'Node Key'
+      ELSE 'Property type constraint'
+    END}
+  }
+} AS data
+
+// DEFAULT kotoba.statisticsSection(section :: STRING, mustBeCollected :: BOOLEAN) :: (name :: STRING)
+// Returns the name of a section of `db.stats` in upper case, and fails if there is no such section.
+
+// DBMS kotoba.lastChange() :: (txId :: INTEGER)
+// Returns the `txId` of the last [change](../changes.md) in any database, or null if changes are not recorded.
 
 // DBMS kotoba.statementStatistics(reset = false :: BOOLEAN, byDatabase = false :: BOOLEAN) :: (statement :: STRING,
 //   calls :: INTEGER, totalMs :: FLOAT, longestMs :: FLOAT, rows :: INTEGER, reads :: INTEGER, retries :: INTEGER,

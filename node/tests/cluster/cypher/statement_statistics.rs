@@ -45,6 +45,22 @@ fn calls_with_different_literals_are_summed_over_the_members_until_a_reset() {
 }
 
 #[test]
+fn the_section_queries_has_the_statements_of_its_own_database_until_it_is_cleared() {
+    simulate(async {
+        let cluster = Cluster::of(1).await;
+        create(&cluster, "shop").await;
+        let bolt = &mut Bolt::connect(cluster.bolt(1));
+        run_in(bolt, "shop", &["RETURN 1 AS shop", "RETURN 2 AS shop"]);
+        run_in(bolt, "neo4j", &["RETURN 1 AS other"]);
+        let retrieved = "CALL db.stats.retrieve('QUERIES') YIELD data WHERE data.query STARTS WITH 'RETURN' \
+            RETURN data.query, data.invocationSummary.invocationCount";
+        assert_eq!(query_in(bolt, "shop", retrieved), "'RETURN ? AS shop', 2");
+        run_in(bolt, "shop", &["CALL db.stats.clear('QUERIES')"]);
+        assert_eq!(query_in(bolt, "shop", retrieved), "");
+    });
+}
+
+#[test]
 fn a_statement_that_runs_again_after_a_conflict_counts_as_one_call_with_a_retry() {
     simulate(async {
         let cluster = Cluster::of(1).await;

@@ -106,7 +106,7 @@ impl<'a> Context<'a> {
         }
         if !projection.is_writable {
             return Err(Error::refused(
-                "The provided graph does not support `write` execution mode. It was projected from numbers instead of nodes.",
+                "The provided graph does not support `write` execution mode. It was generated, or projected from numbers instead of nodes.",
             ));
         }
         Ok(())

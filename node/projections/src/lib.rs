@@ -46,6 +46,9 @@ pub fn run(host: &dyn Host, store: &Store, caller: &Caller, call: &Call) -> Resu
         "gds.graph.project.cypher" => project::from_statements(context),
         "gds.graph.project.cypher.estimate" => project::estimate_from_statements(context),
         "gds.graph.filter" => project::from_projection(context),
+        "gds.graph.sample.rwr" | "gds.graph.sample.cnarw" => project::from_walks(context),
+        "gds.graph.sample.cnarw.estimate" => project::estimate_from_walks(context),
+        "gds.graph.generate" => project::from_random_graph(context),
         "gds.graph.exists" => catalogue::exists(context),
         "gds.graph.list" => catalogue::list(context),
         "kotoba.projections" => catalogue::list_all(context),
@@ -65,7 +68,10 @@ pub fn run(host: &dyn Host, store: &Store, caller: &Caller, call: &Call) -> Resu
             catalogue::relationships::write(context)
         }
         "gds.graph.relationships.drop" => catalogue::relationships::drop(context),
-        "gds.graph.relationships.toUndirected" => catalogue::relationships::to_undirected(context),
+        "gds.graph.relationships.toUndirected" | "gds.graph.relationships.toUndirected.estimate" => {
+            catalogue::relationships::to_undirected(context)
+        }
+        "gds.collapsePath.mutate" => catalogue::collapse::mutate(context),
         _ => algorithms::run(context),
     }
 }

@@ -94,13 +94,20 @@ impl From<Cancelled> for Error {
 }
 
 impl Call {
+    /// Returns whether the call creates a projection that needs no other one, so that any member could hold it.
     pub fn creates_projection(&self) -> bool {
-        [crate::AGGREGATION, "gds.graph.project", "gds.graph.project.cypher"].contains(&self.procedure.as_str())
+        let creating = [
+            crate::AGGREGATION,
+            "gds.graph.project",
+            "gds.graph.project.cypher",
+            "gds.graph.generate",
+        ];
+        creating.contains(&self.procedure.as_str())
     }
 
     /// Returns whether the call creates, changes or drops a projection.
     pub fn changes_projections(&self) -> bool {
-        let changes = [".mutate", ".drop", ".filter", ".toUndirected"];
+        let changes = [".mutate", ".drop", ".filter", ".rwr", ".cnarw", ".toUndirected"];
         self.creates_projection() || changes.iter().any(|ending| self.procedure.ends_with(ending))
     }
 }

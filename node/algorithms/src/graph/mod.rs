@@ -1,12 +1,20 @@
-//! The arrays on which all algorithms work, and how they are built.
+//! The arrays on which all algorithms work, and how they are built: from a list, from other graphs, or at random.
 
 mod build;
+mod collapse;
+mod draw;
+mod generate;
+mod sample;
 mod select;
 
 use std::ops::Range;
 use std::sync::Arc;
 
 pub use self::build::{Aggregation, Orientation, Property, RelationshipList, Relationships};
+pub use self::collapse::PathCollapse;
+pub(crate) use self::draw::TargetDraws;
+pub use self::generate::{DegreeDistribution, RandomGraph};
+pub use self::sample::{Sample, Sampling};
 pub use self::select::Selection;
 use crate::job::Worker;
 use crate::{Cancelled, Node};

@@ -2,7 +2,7 @@
 
 use rand::Rng;
 
-use crate::graph::{Adjacency, Shape};
+use crate::graph::{Adjacency, Shape, TargetDraws};
 use crate::job::Worker;
 use crate::{Algorithm, Cancelled, Job, NO_NODE, Node, random};
 
@@ -35,8 +35,7 @@ pub struct Walks {
 pub(crate) struct Walker<'a> {
     options: RandomWalks<'a>,
     graph: &'a Adjacency,
-    /// For each relationship of a weighted graph, the sum of its node's weights up to and with its own.
-    running_weights: Vec<f64>,
+    draws: TargetDraws<'a>,
 }
 
 impl Algorithm for RandomWalks<'_> {
@@ -87,24 +86,12 @@ impl Walks {
 
 impl<'a> Walker<'a> {
     pub fn bytes(shape: Shape) -> usize {
-        if shape.is_weighted { 8 * shape.relationships } else { 0 }
+        TargetDraws::bytes(shape)
     }
 
     pub fn new(options: RandomWalks<'a>, graph: &'a Adjacency, worker: &mut Worker) -> Result<Self, Cancelled> {
-        let mut running_weights = Vec::with_capacity(Self::bytes(graph.shape()) / 8);
-        for node in graph.nodes().filter(|_| graph.shape().is_weighted) {
-            worker.spend(graph.degree(node))?;
-            let mut sum = 0.0;
-            graph.visit(node, |_, weight| {
-                sum += weight.max(0.0);
-                running_weights.push(sum);
-            });
-        }
-        Ok(Walker {
-            options,
-            graph,
-            running_weights,
-        })
+        let draws = TargetDraws::new(graph, worker)?;
+        Ok(Walker { options, graph, draws })
     }
 
     pub fn count(&self) -> usize {
@@ -148,7 +135,7 @@ impl<'a> Walker<'a> {
         };
         for _ in 0..MAX_REJECTIONS {
             worker.spend(16)?;
-            match self.draw(node, random) {
+            match self.draws.draw(node, random) {
                 Some(next) if previous.is_some() && random.random::<f64>() >= acceptance(next) => {}
                 drawn => return Ok(drawn),
             }
@@ -164,15 +151,5 @@ impl<'a> Walker<'a> {
             }
         });
         Ok(chosen)
-    }
-
-    fn draw(&self, node: Node, random: &mut impl Rng) -> Option<Node> {
-        let targets = self.graph.targets(node);
-        if self.running_weights.is_empty() {
-            return targets.get(random.random_range(0..targets.len().max(1))).copied();
-        }
-        let sums = &self.running_weights[self.graph.positions(node)];
-        let point = random.random::<f64>() * sums.last()?;
-        targets.get(sums.partition_point(|sum| *sum <= point)).copied()
     }
 }

@@ -3,7 +3,12 @@
 // Clippy knows the test functions but not their helpers, which may unwrap as well.
 #![allow(clippy::unwrap_used)]
 
+mod divisions;
+mod influence;
+mod graphs;
 mod oracle;
+mod paths;
 mod promises;
 mod quality;
 mod support;
+mod trees;

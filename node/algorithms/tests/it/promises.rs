@@ -4,13 +4,15 @@ use std::fmt::Debug;
 use std::sync::atomic::Ordering::SeqCst;
 
 use fixedbitset::FixedBitSet;
-use kotoba_algorithms::centrality::{Betweenness, Closeness, Degree, Eigenvector, PageRank};
+use kotoba_algorithms::centrality::{Betweenness, Celf, Closeness, Degree, Eigenvector, Hits, PageRank};
 use kotoba_algorithms::community::{
-    Cores, CutSearch, LabelPropagation, Louvain, Modularity, Silhouettes, StrongComponents, TriangleCount,
-    WeakComponents,
+    Colouring, Conductance, Cores, CutSearch, LabelPropagation, LocalMoving, Louvain, MaxCut, Modularity, Silhouettes,
+    SpeakerListener, StrongComponents, TriangleCount, TriangleList, WeakComponents,
 };
 use kotoba_algorithms::graph::{Adjacency, Orientation, Selection};
-use kotoba_algorithms::paths::{Dijkstra, Order, SpanningTree, Traversal, Yen};
+use kotoba_algorithms::paths::{
+    BellmanFord, Dijkstra, KSpanningTree, LongestPaths, Order, PrizeTree, SpanningTree, SteinerTree, Traversal, Yen,
+};
 use kotoba_algorithms::similarity::{Feature, Filters, NeighbourhoodMetric, NodeSimilarity, VectorMetric};
 use kotoba_algorithms::{Algorithm, Job};
 
@@ -19,11 +21,11 @@ use crate::support::{Turns, planted, planted_list, random_values, usual, with_jo
 /// The formulas leave out the few allocations whose size does not depend on the graph.
 const FIXED_BYTES: usize = 2_048;
 
-fn peak_bytes(work: impl FnOnce()) -> usize {
+pub fn peak_bytes(work: impl FnOnce()) -> usize {
     allocation_counter::measure(work).bytes_max as usize
 }
 
-fn check<A: Algorithm, T: Debug + PartialEq>(graph: &Adjacency, algorithm: A, view: impl Fn(A::Output) -> T) {
+pub fn check<A: Algorithm, T: Debug + PartialEq>(graph: &Adjacency, algorithm: A, view: impl Fn(A::Output) -> T) {
     let name = format!("{} on {:?}", std::any::type_name::<A>(), graph.shape());
     let turns = Turns::up_to(usize::MAX);
     let mut output = None;
@@ -133,12 +135,54 @@ fn check_those_without_nodes_in_options(graph: &Adjacency) {
     check(graph, usual::nearest(&features), |nearest| {
         Vec::from_iter(nearest.similar.pairs())
     });
+    check(graph, LongestPaths, |paths| paths.tree.reached);
+    check(graph, Hits { iterations: 3 }, |scores| scores.hubs);
+    let celf = Celf {
+        count: 3,
+        simulations: 5,
+        probability: 0.3,
+        seed: 1,
+    };
+    check(graph, celf, |chosen| chosen);
+    check_divisions(graph);
     if graph.shape().is_undirected {
+        let prizes = &Vec::from_iter(graph.nodes().map(|node| f64::from(node % 3)));
+        check(graph, PrizeTree { prizes }, |branches| branches);
+        check(graph, TriangleList { max_degree: usize::MAX }, |mut triangles| {
+            with_job(1, |job| triangles.next_batch(job))
+        });
         check(graph, usual::LEIDEN, |result| result.levels);
         check(graph, Cores, |cores| cores);
         check(graph, CutSearch, |cuts| cuts.bridges);
         check(graph, TriangleCount { max_degree: usize::MAX }, |counts| counts);
     }
+}
+
+fn check_divisions(graph: &Adjacency) {
+    check(graph, Colouring, |colours| colours);
+    let communities = &Vec::from_iter(graph.nodes().map(|node| node / 2));
+    check(graph, Conductance { communities }, |shares| format!("{shares:?}"));
+    let moving = LocalMoving {
+        max_iterations: 3,
+        tolerance: 0.0,
+        seeds: None,
+    };
+    check(graph, moving, |moved| moved.communities);
+    let max_cut = MaxCut {
+        k: 3,
+        attempts: 4,
+        max_shaken: 3,
+        seed: 1,
+    };
+    check(graph, max_cut, |cut| cut.parts);
+    let listening = SpeakerListener {
+        iterations: 5,
+        threshold: 0.2,
+        seed: 1,
+    };
+    check(graph, listening, |memberships| {
+        Vec::from_iter(memberships.iter().map(<[_]>::to_vec))
+    });
 }
 
 #[test]
@@ -173,6 +217,25 @@ fn every_algorithm_keeps_its_promises() {
             },
             |branches| branches.len(),
         );
+        check(
+            graph,
+            BellmanFord {
+                source,
+                lists_cycles: true,
+            },
+            |routes| routes.tree.reached,
+        );
+        let steiner = SteinerTree {
+            source,
+            targets: &[3, 7, 100, 2_000],
+            reroutes: true,
+        };
+        check(graph, steiner, |branches| branches);
+        let spanning = SpanningTree {
+            source,
+            is_maximum: false,
+        };
+        check(graph, KSpanningTree { spanning, k: 50 }, |branches| branches);
         let traversal = Traversal {
             order: Order::DepthFirst,
             source,

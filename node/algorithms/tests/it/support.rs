@@ -1,5 +1,6 @@
 //! Graphs, and a supervisor that counts.
 
+use std::ops::Range;
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::SeqCst;
 
@@ -77,6 +78,45 @@ pub fn planted(
 ) -> Adjacency {
     let list = planted_list(nodes, relationships, blocks, orientation);
     with_job(1, |job| list.build(nodes as usize, job)).adjacency(is_weighted.then_some(0))
+}
+
+/// A relationship with its source, its target and its weight.
+pub type Link = (Node, Node, f64);
+
+pub fn graph_of(nodes: Node, links: &[Link], orientation: Orientation) -> Adjacency {
+    let weights = Property {
+        values: links.iter().map(|(.., weight)| *weight).collect(),
+        aggregation: Aggregation::Single,
+    };
+    let list = RelationshipList {
+        pairs: links.iter().map(|&(source, target, _)| [source, target]).collect(),
+        properties: vec![weights],
+        orientation,
+        merges_parallel: false,
+    };
+    with_job(1, |job| list.build(nodes as usize, job)).adjacency(Some(0))
+}
+
+/// The links may include loops and parallel ones. Their weights are whole numbers, so that sums are exact.
+pub fn random_links(seed: u64, nodes: Node, count: usize, weights: Range<i32>) -> Vec<Link> {
+    let mut random = StdRng::seed_from_u64(seed);
+    let link = |_| {
+        let [source, target] = [(); 2].map(|()| random.random_range(0..nodes));
+        (source, target, random.random_range(weights.clone()).into())
+    };
+    (0..count).map(link).collect()
+}
+
+/// Returns a path through all nodes, with the weight 1 at each step.
+pub fn chain(nodes: Node) -> Vec<Link> {
+    (1..nodes).map(|node| (node - 1, node, 1.0)).collect()
+}
+
+/// Returns the result and the number of turns, which measures the work.
+pub fn run_counted<A: Algorithm>(algorithm: A, graph: &Adjacency) -> (A::Output, usize) {
+    let turns = Turns::up_to(usize::MAX);
+    let output = algorithm.run(graph, &Job::new(&turns, 1)).unwrap();
+    (output, turns.taken.into_inner())
 }
 
 pub fn random_values(count: usize) -> Vec<f32> {

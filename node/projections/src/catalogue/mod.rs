@@ -1,5 +1,6 @@
 //! The procedures that list, show and drop projections and their parts, and that list the running jobs.
 
+pub mod collapse;
 pub mod nodes;
 pub mod relationships;
 mod schema;

@@ -6,6 +6,7 @@ use kotoba_graph::value::Value;
 
 use super::{having_properties, optional_name};
 use crate::context::Context;
+use crate::estimate::Estimate;
 use crate::fields::{Fields, IntoValue, list, quoted_list};
 use crate::options::{checked_name, names, word};
 use crate::projection::{ALL, ANY, Merge, Projection, RelationshipProperty, RelationshipType, TypeDraft};
@@ -115,7 +116,7 @@ pub fn write(context: &Context) -> Result<Page> {
     Ok(result.into_page())
 }
 
-fn type_named<'a>(projection: &'a Projection, name: &str) -> Result<&'a RelationshipType> {
+pub(super) fn type_named<'a>(projection: &'a Projection, name: &str) -> Result<&'a RelationshipType> {
     projection.types.get(name).ok_or_else(|| {
         Error::refused(format!(
             "Relationship type `{name}` not found. Available types: {}",
@@ -178,6 +179,17 @@ pub fn to_undirected(context: &Context) -> Result<Page> {
     };
     if let Value::Map(words) = &aggregation {
         types_with(&seen, &[name], &Vec::from_iter(words.keys().cloned()))?;
+    }
+    if context.call.procedure.ends_with(".estimate") {
+        let nodes = seen.ids.len();
+        let relationships = original.count();
+        let bytes = TypeDraft::memory(nodes, relationships, 2 * relationships, original.properties.len());
+        let estimate = Estimate {
+            nodes,
+            relationships,
+            components: vec![("relationships", bytes)],
+        };
+        return Ok(estimate.into_page(context));
     }
     let mut draft = TypeDraft::new(context.host, Orientation::Undirected, merge_of("")?)?;
     for property in &original.properties {

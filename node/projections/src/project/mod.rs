@@ -1,8 +1,11 @@
-//! The procedures that create a projection: from the store, from the rows of statements, or from another projection.
+//! The procedures that create a projection: from the store, from the rows of statements, from another projection, or at random.
 
+mod copy;
 mod definition;
 mod filter;
+mod generate;
 mod rows;
+mod sample;
 mod scan;
 
 use std::collections::btree_map::Entry;
@@ -10,7 +13,9 @@ use std::sync::Arc;
 
 pub use self::definition::{Definition, ORIENTATIONS};
 pub use self::filter::{from_projection, passing_nodes};
+pub use self::generate::from_random_graph;
 pub use self::rows::{estimate_from_statements, from_aggregation, from_statements};
+pub use self::sample::{estimate_from_walks, from_walks};
 use crate::context::Context;
 use crate::fields::{Fields, list};
 use crate::projection::Projection;

@@ -1,5 +1,6 @@
 //! The graph algorithms on real members. `security/roles.rs` tests who may use a projection.
 
+mod derived;
 mod host;
 mod jobs;
 mod writes;

@@ -17,10 +17,11 @@ from neo4j.graph import Node
 from neo4j.graph import Path as GraphPath
 
 HERE = Path(__file__).resolve().parent
-ANSWERS = HERE / "answers.jsonl"
+# Each file of cases has a file with its recorded answers.
+FILES = {"cases.cypher": "answers.jsonl", "projections.cypher": "projections.jsonl"}
 # The library's distributions have five digits, and vectors have seven.
 TOLERANCE = 2e-5
-IDS = re.compile(r"node(Ids?|1|2)|(source|target)Node(s|Id)?|parentId|from|to")
+IDS = re.compile(r"node(Ids?|[12ABC])|(source|target)Node(s|Id)?|parentId|from|to")
 VARYING = re.compile(r".*(Millis|Time)|jobId|memoryUsage|sizeInBytes|nodePairsConsidered|.*NodeFilter")
 COMMUNITIES = ("communityId", "componentId")
 
@@ -34,8 +35,8 @@ class Case:
     comparison: str = "values"
 
 
-def cases() -> Iterator[Case]:
-    for line in (HERE / "cases.cypher").read_text(encoding="utf-8").splitlines():
+def cases(file: str) -> Iterator[Case]:
+    for line in (HERE / file).read_text(encoding="utf-8").splitlines():
         if not line or line.startswith("//"):
             continue
         line, _, phrase = line.partition(" // fails: ")
@@ -74,10 +75,14 @@ class Database:
             raise SystemExit("the database is not empty")
         sessions[0].run((HERE / "graph.cypher").read_text(encoding="utf-8")).consume()
         ids = sessions[0].run("MATCH (n) RETURN id(n) ORDER BY n.k").value()
-        if ids != sorted(ids):
-            raise SystemExit("the ids of the nodes do not ascend: use a new database")
         self.numbers = {node: number for number, node in enumerate(ids)}
         self.parameters = {f"n{number}": node for node, number in self.numbers.items()}
+
+    def empty(self) -> None:
+        session = next(self.sessions)
+        names = session.run("CALL gds.graph.list() YIELD graphName").value()
+        session.run("UNWIND $names AS name CALL gds.graph.drop(name) YIELD graphName RETURN 1", names=names).consume()
+        session.run("MATCH (n) DETACH DELETE n").consume()
 
     def answer(self, case: Case) -> Any:
         try:
@@ -146,22 +151,22 @@ def differences(place: str, actual: Any, expected: Any) -> Iterator[str]:
         yield f"{place} is {actual}\n    instead of {expected}"
 
 
-def check(database: Database) -> list[str]:
-    recorded = [json.loads(line) for line in ANSWERS.read_text(encoding="utf-8").splitlines()]
-    if [statement for statement, _ in recorded] != [case.statement for case in cases()]:
-        return ["cases.cypher has changed since its answers were recorded; run `record`"]
+def check(database: Database, file: str) -> list[str]:
+    recorded = [json.loads(line) for line in (HERE / FILES[file]).read_text(encoding="utf-8").splitlines()]
+    if [statement for statement, _ in recorded] != [case.statement for case in cases(file)]:
+        return [f"{file} has changed since its answers were recorded; run `record`"]
     failures = []
-    for case, (_, expected) in zip(cases(), recorded):
+    for case, (_, expected) in zip(cases(file), recorded):
         found = list(differences("", database.answer(case), expected))
         failures += ["\n  ".join([case.statement, *found[:5]])] if found else []
-    print(f"{len(recorded)} statements were compared, with {len(failures)} failures")
+    print(f"{len(recorded)} statements of {file} were compared, with {len(failures)} failures")
     return failures
 
 
-def record(database: Database) -> list[str]:
-    answers = [(case, database.answer(case)) for case in cases()]
+def record(database: Database, file: str) -> list[str]:
+    answers = [(case, database.answer(case)) for case in cases(file)]
     lines = (json.dumps([case.statement, answer], separators=(",", ":")) + "\n" for case, answer in answers)
-    ANSWERS.write_text("".join(lines), encoding="utf-8")
+    (HERE / FILES[file]).write_text("".join(lines), encoding="utf-8")
     wrong = [(case, answer) for case, answer in answers if "unexpected error" in answer or (case.phrase and "rows" in answer)]
     return [f"{case.statement}\n  {answer}" for case, answer in wrong]
 
@@ -169,11 +174,19 @@ def record(database: Database) -> list[str]:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("command", choices=["record", "check"])
-    parser.add_argument("addresses", nargs="+", help="the Bolt addresses of the members of a new database, as HOST:PORT")
+    parser.add_argument("addresses", nargs="+", help="the Bolt addresses of the members of an empty database, as HOST:PORT")
+    parser.add_argument("--only", choices=FILES, help="the file of cases to use, instead of all")
     arguments = parser.parse_args()
     drivers = [GraphDatabase.driver(f"bolt://{address}", notifications_min_severity="OFF") for address in arguments.addresses]
-    database = Database([driver.session() for driver in drivers])
-    failures = record(database) if arguments.command == "record" else check(database)
+    sessions = [driver.session() for driver in drivers]
+    command = record if arguments.command == "record" else check
+    failures = []
+    for file in [arguments.only] if arguments.only else FILES:
+        database = Database(sessions)
+        try:
+            failures += command(database, file)
+        finally:
+            database.empty()
     print("\n".join(failures))
     for driver in drivers:
         driver.close()

@@ -1,10 +1,16 @@
 // Three groups of four nodes are connected within themselves, and by two bridges. Node 12 has no relationship.
+// The nodes are numbered in the order of their ids, because a database may use the ids of deleted nodes again.
 UNWIND range(0, 12) AS k
-CALL (k) {
-  CREATE (n:Item {
+CREATE (n:Item)
+WITH n ORDER BY id(n)
+WITH collect(n) AS created
+UNWIND range(0, 12) AS k
+CALL (created, k) {
+  WITH created[k] AS n
+  SET n = {
     k: k, seed: 10 + k / 4, size: k * k + 1, place: [k / 4 * 10.0 + k % 3, 1.0 + k * k / 7.0],
     tags: range(k, 2 * k + 3), lat: 50.0 + k / 1000.0, lon: 8.0 + k % 4 / 1000.0
-  })
+  }
   FOREACH (_ IN CASE WHEN k < 8 THEN [1] ELSE [] END | SET n:Early, n.mass = 0.5 + k, n.rank = 20 - k)
   FOREACH (_ IN CASE WHEN k >= 6 THEN [1] ELSE [] END | SET n:Late, n.name = 'late')
   RETURN n

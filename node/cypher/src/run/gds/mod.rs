@@ -30,6 +30,9 @@ use crate::mention::{MAX_MENTIONS, Mentioned};
 /// All procedures that run as jobs have this code.
 pub const PROCEDURE: NativeProcedure = |call| Box::pin(run(call));
 
+/// The statement builds an output with one of these names from the ids and the costs of its row.
+const PATH_OUTPUTS: [&str; 2] = ["path", "route"];
+
 async fn run(call: &Invocation<'_>) -> Result<()> {
     let mut writer = (call.builtin.mode == Mode::Write)
         .then(|| Writer::new(call))
@@ -85,7 +88,8 @@ async fn give(
             .iter()
             .map(|output| names.iter().position(|name| *name == output.name)),
     );
-    let wants_path = call.used_outputs().any(|name| name == "path");
+    let path_name = call.used_outputs().find(|name| PATH_OUTPUTS.contains(name));
+    let path_position = path_name.and_then(|name| outputs.iter().position(|output| output.name == name));
     for mut values in rows {
         note_unused_names(call.context, names, &values);
         let mut take = |position: usize| Datum::from(std::mem::replace(&mut values[position], Value::Null));
@@ -99,7 +103,7 @@ async fn give(
                 *value = writer.output(&output.name).unwrap_or_else(|| value.clone());
             }
         }
-        if wants_path {
+        if let Some(path_position) = path_position {
             let named = |name: &str| {
                 outputs
                     .iter()
@@ -107,7 +111,7 @@ async fn give(
                     .map(|position| &row[position])
             };
             let path = virtual_path(call.context, ["nodeIds", "costs", "index"].map(named)).await?;
-            *row.last_mut().expect("the path is the last output") = path;
+            row[path_position] = path;
         }
         call.give(row).await?;
     }
@@ -133,13 +137,17 @@ fn note_unused_names(context: &Context, fields: &[String], values: &[Value]) {
     }
 }
 
+/// Returns the node for which `id()` would give this number.
+///
+/// A small number, as in a generated graph, is also the stored form of the id of some unrelated node. It names no node here.
+fn node_with_id(number: i64) -> Option<EntityId> {
+    EntityId::from_signed_short(number).filter(|id| id.to_signed_short() == number)
+}
+
 /// Connects some nodes by virtual relationships. The path is null if one of them does not exist in the database.
 async fn virtual_path(context: &Context, [ids, costs, index]: [Option<&Datum>; 3]) -> Result<Datum> {
     let ids = ids.map(Datum::as_elements).unwrap_or_default();
-    let nodes = Vec::from_iter(
-        ids.iter()
-            .filter_map(|id| EntityId::from_signed_short(id.as_integer()?)),
-    );
+    let nodes = Vec::from_iter(ids.iter().filter_map(|id| node_with_id(id.as_integer()?)));
     for chunk in nodes.chunks(context.batch_rows()) {
         prefetch(context, &Vec::from_iter(chunk.iter().copied().map(Datum::Node))).await?;
         for node in chunk {

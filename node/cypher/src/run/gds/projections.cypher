@@ -30,6 +30,27 @@
 // Makes a projection of the nodes `n` and the relationships `r` of another one that pass two conditions. The condition
 // `'*'` is always true.
 
+// READ gds.graph.sample.rwr(graphName :: STRING, fromGraphName :: STRING,
+//   configuration = {} :: MAP) :: (fromGraphName :: STRING, startNodeCount :: INTEGER, graphName :: STRING,
+//   nodeCount :: INTEGER, relationshipCount :: INTEGER, projectMillis :: INTEGER)
+// Makes a projection of the nodes of another one that random walks with restarts visit, and of their relationships.
+
+// READ gds.graph.sample.cnarw(graphName :: STRING, fromGraphName :: STRING,
+//   configuration = {} :: MAP) :: (fromGraphName :: STRING, startNodeCount :: INTEGER, graphName :: STRING,
+//   nodeCount :: INTEGER, relationshipCount :: INTEGER, projectMillis :: INTEGER)
+// Does the same as `gds.graph.sample.rwr`, with walks that prefer steps between nodes with few common neighbours.
+
+// READ gds.graph.sample.cnarw.estimate(fromGraphName :: STRING, configuration = {} :: MAP) :: (requiredMemory :: STRING,
+//   treeView :: STRING, mapView :: MAP, bytesMin :: INTEGER, bytesMax :: INTEGER, nodeCount :: INTEGER,
+//   relationshipCount :: INTEGER, heapPercentageMin :: FLOAT, heapPercentageMax :: FLOAT)
+// Returns the memory that `gds.graph.sample.cnarw` would reserve.
+
+// READ gds.graph.generate(graphName :: STRING, nodeCount :: INTEGER, averageDegree :: INTEGER,
+//   configuration = {} :: MAP) :: (name :: STRING, nodes :: INTEGER, relationships :: INTEGER,
+//   generateMillis :: INTEGER, relationshipSeed :: INTEGER, averageDegree :: FLOAT, relationshipDistribution :: ANY,
+//   relationshipProperty :: ANY)
+// Makes a projection of a random graph. Its nodes have the ids from 0 on, and are not in the database.
+
 // READ gds.graph.exists(graphName :: STRING) :: (graphName :: STRING, exists :: BOOLEAN)
 // Tells whether the user has a projection of this name.
 
@@ -109,6 +130,16 @@
 //   mutateMillis :: INTEGER, postProcessingMillis :: INTEGER, preProcessingMillis :: INTEGER,
 //   computeMillis :: INTEGER, configuration :: MAP)
 // Adds an undirected copy of a type of relationships to a projection.
+
+// READ gds.graph.relationships.toUndirected.estimate(graphNameOrConfiguration :: ANY,
+//   algoConfiguration :: MAP) :: (requiredMemory :: STRING, treeView :: STRING, mapView :: MAP, bytesMin :: INTEGER,
+//   bytesMax :: INTEGER, nodeCount :: INTEGER, relationshipCount :: INTEGER, heapPercentageMin :: FLOAT,
+//   heapPercentageMax :: FLOAT)
+// Returns the memory that `gds.graph.relationships.toUndirected` would need on a projection that exists.
+
+// READ gds.collapsePath.mutate(graphName :: STRING, configuration = {} :: MAP) :: (preProcessingMillis :: INTEGER,
+//   computeMillis :: INTEGER, mutateMillis :: INTEGER, relationshipsWritten :: INTEGER, configuration :: MAP)
+// Adds a relationship between the ends of the paths whose types are one of the lists in the option `pathTemplates`.
 
 // DBMS gds.listProgress(jobId = '' :: STRING) :: (username :: STRING, jobId :: STRING, taskName :: STRING,
 //   progress :: STRING, progressBar :: STRING, status :: STRING, timeStarted :: LOCAL TIME, elapsedTime :: STRING)

@@ -7,6 +7,7 @@ use kotoba_graph::id::EntityId;
 use kotoba_graph::value::{Properties, Value};
 use kotoba_projections::Page;
 
+use super::node_with_id;
 use crate::changes::Entity;
 use crate::datum::Datum;
 use crate::error::Result;
@@ -100,7 +101,7 @@ fn nodes_of(page: &Page, item: usize) -> impl Iterator<Item = Option<EntityId>> 
         Page::Rows { .. } | Page::WantsRows => &[],
     };
     ids.iter()
-        .map(|id| EntityId::from_signed_short(*id).filter(|id| id.virtual_number().is_none()))
+        .map(|id| node_with_id(*id).filter(|id| id.virtual_number().is_none()))
 }
 
 /// Writes the items of a page from `first` on, until the batch is full.

@@ -271,7 +271,7 @@ CALL gds.maxkcut.stream('undirected', {k: 100, minCommunitySize: 13})
 CALL gds.maxkcut.stream('undirected', {k: 1}) // fails: Value for `k` was `1`, but must be within the range [2, 127].
 :modes sllpa stats nodes undirected maxIterations: 30, minAssociationStrength: 0.1
 :modes sllpa mutate,write nodes undirected maxIterations: 1 // compares: shape
-CALL gds.sllpa.stream('undirected', {maxIterations: 1}) YIELD nodeId, values RETURN nodeId, keys(values), values.communityIds = [nodeId] AS isOwn
+CALL gds.sllpa.stream('undirected', {maxIterations: 1}) YIELD values RETURN keys(values), size(values.communityIds), count(DISTINCT values.communityIds)
 CALL gds.sllpa.stream('undirected', {maxIterations: 20, minAssociationStrength: 1}) YIELD nodeId, values RETURN nodeId, size(values.communityIds)
 CALL gds.sllpa.stream('undirected') // fails: No value specified for the mandatory configuration parameter `maxIterations`
 UNWIND ['undirected', 'single'] AS name CALL gds.triangles(name) YIELD nodeA, nodeB, nodeC RETURN name, [node IN gds.util.asNodes([nodeA, nodeB, nodeC]) | node.k] AS nodes

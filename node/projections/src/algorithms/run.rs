@@ -195,6 +195,9 @@ impl<'a> Run<'a> {
             ],
         };
         if self.is_estimate {
+            if !self.uses_relationships && self.planned.is_none() {
+                estimate.relationships = self.types.iter().map(|name| projection.types[name].count()).sum();
+            }
             estimate
                 .components
                 .extend(self.planned.iter().map(|planned| ("graph", planned.estimate.bytes())));

@@ -54,6 +54,7 @@ CALL gds.collapsePath.mutate('mixed', {pathTemplates: [['*']], mutateRelationshi
 CALL gds.collapsePath.mutate('mixed', {pathTemplates: [['LINK']], mutateRelationshipType: 'NEW', colour: 1}) // fails: Unexpected configuration key: colour
 
 // Estimates.
+CALL gds.kmeans.stats.estimate('directed', {nodeProperty: 'place'}) YIELD nodeCount, relationshipCount
 CALL gds.graph.relationships.toUndirected.estimate('directed', {relationshipType: 'LINK', mutateRelationshipType: 'BOTH'}) YIELD nodeCount, relationshipCount
 CALL gds.graph.list('directed') YIELD relationshipCount
 

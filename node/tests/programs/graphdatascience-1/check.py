@@ -45,6 +45,38 @@ def algorithms_run_in_each_mode() -> None:
     same([paths["totalCost"][0], paths["path"][0].end_node["k"]], [11.0, 11])
 
 
+def trees_paths_and_communities_are_found() -> None:
+    graph = gds.graph.get("people")
+    source, target = (gds.find_node_id(["Person"], {"k": k}) for k in (0, 11))
+    weighted = {"relationshipWeightProperty": "years"}
+    routes = gds.bellmanFord.stream(graph, sourceNode=source, **weighted).set_index("targetNode")
+    same([routes["totalCost"][target], routes["route"][target].end_node["k"]], [11.0, 11])
+    same(gds.steinerTree.stats(graph, sourceNode=source, targetNodes=[target], **weighted)["totalWeight"], 11.0)
+    same(gds.kSpanningTree.write(graph, sourceNode=source, k=3, writeProperty="tree", **weighted)["effectiveNodeCount"], 3)
+    same(len(gds.triangles(graph)), 12)
+    same(gds.k1coloring.stats(graph, concurrency=1)["colorCount"], 4)
+    same(gds.modularityOptimization.stats(graph, concurrency=1)["communityCount"], 3)
+    same(sorted(round(share, 3) for share in gds.conductance.stream(graph, communityProperty="community")["conductance"]), [0.077, 0.077, 0.143])
+    same([len(gds.maxkcut.stream(graph)), len(gds.sllpa.stream(graph, maxIterations=5))], [12, 12])
+    same(len(gds.influenceMaximization.celf.stream(graph, seedSetSize=2)), 2)
+    with gds.graph.project("directed", "Person", {"KNOWS": {"indexInverse": True}})[0] as directed:
+        order = gds.dag.topologicalSort.stream(directed)["nodeId"]
+        same([gds.util.asNode(int(node))["k"] for node in order], list(range(12)))
+        same(gds.dag.longestPath.stream(directed)["totalCost"].max(), 11.0)
+        same(len(gds.hits.stream(directed, hitsIterations=5)), 12)
+        collapsed = gds.collapsePath.mutate(directed, pathTemplates=[["KNOWS", "KNOWS"]], mutateRelationshipType="FAR")
+        same(collapsed["relationshipsWritten"], 12)
+
+
+def graphs_are_sampled_and_generated() -> None:
+    people = gds.graph.get("people")
+    for method in [gds.graph.sample.rwr, gds.graph.sample.cnarw]:
+        with method("sample", people, samplingRatio=0.5, concurrency=1, randomSeed=1)[0] as sample:
+            same([sample.node_count(), sample.relationship_properties("KNOWS")], [6, ["years"]])
+    with gds.graph.generate("random", 50, 3)[0] as graph:
+        same([graph.node_count(), graph.relationship_count(), graph.degree_distribution()["max"]], [50, 150, 3])
+
+
 def properties_are_streamed_written_and_dropped() -> None:
     graph = gds.graph.get("people")
     table = gds.graph.nodeProperties.stream(graph, ["community", "k"], separate_property_columns=True, db_node_properties=["triangles"])
@@ -75,6 +107,8 @@ def a_long_job_shows_its_progress() -> None:
 
 
 def graphs_are_dropped() -> None:
+    same([len(gds.pipeline.list()), len(gds.model.list())], [0, 0])
+    same([bool(catalogue.exists("nothing")["exists"]) for catalogue in (gds.pipeline, gds.model)], [False, False])
     for name in ["people", "rows", "part"]:
         gds.graph.get(name).drop()
     same(bool(gds.graph.exists("people")["exists"]), False)
@@ -85,6 +119,8 @@ def graphs_are_dropped() -> None:
 run(
     a_graph_is_projected,
     algorithms_run_in_each_mode,
+    trees_paths_and_communities_are_found,
+    graphs_are_sampled_and_generated,
     properties_are_streamed_written_and_dropped,
     graphs_are_made_from_statements_and_tables,
     a_long_job_shows_its_progress,

@@ -15,8 +15,9 @@ use super::http::{JSON, QUERY, post};
 
 const LINES: &str = "application/jsonl";
 const TYPED_LINES: &str = "application/vnd.neo4j.query.v1.1+jsonl";
-/// This returns 20 MB, and then divides by `$last`.
-const LARGE: &str = "UNWIND range(1, 201) AS i RETURN CASE i WHEN 201 THEN 1 / $last ELSE $text END AS x";
+/// This returns 20 MB and some short rows, and then divides by `$last`.
+const LARGE: &str =
+    "UNWIND range(1, 5000) AS i RETURN CASE WHEN i <= 200 THEN $text WHEN i = 5000 THEN 1 / $last END AS x";
 const OTHER_TRANSACTIONS: &str =
     "SHOW TRANSACTIONS YIELD currentQuery WHERE currentQuery STARTS WITH 'UNWIND' RETURN count(*)";
 
@@ -85,7 +86,7 @@ fn a_large_answer_is_complete_or_ends_with_its_error() {
         let cluster = Cluster::of(1).await;
         let http = cluster.host(1).addresses.http;
         let whole = post(http, "", large(1));
-        assert_eq!((whole.status, &whole.body["data"]["values"][200]), (202, &json!([1])));
+        assert_eq!((whole.status, &whole.body["data"]["values"][4999]), (202, &json!([1])));
         assert!(whole.body["bookmarks"].is_array() && whole.body["errors"].is_null());
 
         let begun = post(http, "/tx", json!({"statement": "CREATE ()"})).body;
@@ -101,7 +102,7 @@ fn a_large_answer_is_complete_or_ends_with_its_error() {
 
         let statements = json!({"statements": [large(0)]}).to_string();
         let older = send(http, "POST /db/neo4j/tx/commit", JSON, &statements).body;
-        assert!(older["results"][0]["data"].as_array().unwrap().len() > 160);
+        assert!(older["results"][0]["data"].as_array().unwrap().len() >= 200);
         assert_eq!(older["errors"][0]["code"], "Neo.ClientError.Statement.ArithmeticError");
     });
 }

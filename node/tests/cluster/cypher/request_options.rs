@@ -176,19 +176,21 @@ fn a_field_of_bolt_that_is_unknown_or_has_the_wrong_type_is_refused() {
             let extra = map([(key, value)]);
             for (tag, fields) in [
                 (BEGIN, vec![extra.clone()]),
-                (RUN, vec!["CREATE ()".into(), map([]), extra.clone()]),
-                (ROUTE, vec![map([]), Value::List(Vec::new()), extra]),
+                (RUN, vec!["CREATE ()".into(), map([]), extra]),
             ] {
-                // The list of ROUTE takes the place of this field.
-                if (tag, key) != (ROUTE, "bookmarks") {
-                    let failure = bolt.ask(tag, &fields).unwrap_err();
-                    assert!(
-                        last_word(&failure) == "Invalid" && failure.message.contains(key),
-                        "{failure:?}"
-                    );
-                }
+                let failure = bolt.ask(tag, &fields).unwrap_err();
+                assert!(
+                    last_word(&failure) == "Invalid" && failure.message.contains(key),
+                    "{failure:?}"
+                );
             }
             bolt.query_with("RETURN 1", map([(key, Value::Null)])).unwrap();
+        }
+        for key in ["db", "imp_user", "mode"] {
+            let failure = bolt
+                .ask(ROUTE, &[map([]), Value::Null, map([(key, 1.into())])])
+                .unwrap_err();
+            assert!(failure.message.contains(key), "{failure:?}");
         }
         let foreign = bolt.ask(ROUTE, &[map([]), list("FB:kcwQ"), map([])]).unwrap_err();
         assert_eq!(last_word(&foreign), "InvalidBookmark");

@@ -52,8 +52,8 @@ pub use optimize::{Planning, Rules};
 pub use plan::{Effect, Plan};
 pub use procedure::{Procedure, Procedures};
 pub use run::{
-    AutomationRequest, BatchOutcome, DeferredReads, Environment, Handle, Listing, LocalRead, Neighbourhoods, NewJob,
-    OnFailure, Reply, Request, Run, Step, TextRequest, TriggerRequest, UniqueHolder, User,
+    AutomationRequest, BatchOutcome, ConnectionRequest, DeferredReads, Environment, Handle, Listing, LocalRead,
+    Neighbourhoods, NewJob, OnFailure, Reply, Request, Run, Step, TextRequest, TriggerRequest, UniqueHolder, User,
 };
 pub use statistics::{SAMPLE_NODES, Sample, Statistics};
 pub use syntax::{MAX_TEXT_BYTES, leading_database, without_literals};

@@ -108,7 +108,7 @@ impl Member {
                 metrics.clone(),
                 process.clients_cancel.clone(),
             ));
-            let (web, drivers) = Web::new(authorizer, metrics, bolt_port)?;
+            let (web, drivers) = Web::new(authorizer, metrics, bolt_port);
             let mut for_drivers = Servers::new();
             for_drivers.spawn(drivers);
             for_others.spawn(serve_http(

@@ -137,6 +137,12 @@ impl PeerService for Member {
     ) -> Result<Response<ListTransactionsResponse>, Status> {
         Err(Status::unimplemented("not in this test"))
     }
+    async fn list_connections(
+        &self,
+        _: Request<ListConnectionsRequest>,
+    ) -> Result<Response<ListConnectionsResponse>, Status> {
+        Err(Status::unimplemented("not in this test"))
+    }
     async fn get_statement_statistics(
         &self,
         _: Request<StatementStatisticsRequest>,

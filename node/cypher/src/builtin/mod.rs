@@ -19,6 +19,7 @@ use crate::datum::Kinds;
 const FILES: &[&str] = &[
     include_str!("functions.cypher"),
     include_str!("procedures.cypher"),
+    include_str!("connections.cypher"),
     include_str!("../run/apoc/agg.cypher"),
     include_str!("../run/apoc/atomic.cypher"),
     include_str!("../run/apoc/automation.cypher"),

@@ -66,7 +66,9 @@ pub use self::neighbours::Neighbourhoods;
 use self::nested::Nested;
 use self::procedure::{Invocation, NativeProcedure};
 use self::profile::Profile;
-pub use self::request::{AutomationRequest, Handle, Listing, NewJob, Reply, Request, TextRequest, TriggerRequest};
+pub use self::request::{
+    AutomationRequest, ConnectionRequest, Handle, Listing, NewJob, Reply, Request, TextRequest, TriggerRequest,
+};
 use self::sweep::Sweep;
 use self::update::{create_edge, properties_of, set_property};
 use crate::cell::Cell;

@@ -38,6 +38,8 @@ pub enum Request {
     Transactions {
         terminate: Vec<String>,
     },
+    /// The reply has the rows of the procedure that asks.
+    Connections(Box<ConnectionRequest>),
     Command(Box<Command>),
     /// Wait until the index with this name is built. This does not succeed if there is no such index.
     AwaitIndex(String),
@@ -54,6 +56,8 @@ pub enum Request {
     CurrentPosition,
     /// The reply is [`Reply::Text`].
     EarliestPosition,
+    /// The reply has the one row of `kotoba.lastChange`.
+    LastCommitted,
     /// The reply is [`Reply::Opened`].
     OpenChanges {
         from: String,
@@ -63,7 +67,9 @@ pub enum Request {
     ReadChanges(Handle),
     /// The reply is [`Reply::Elapsed`].
     Elapsed,
-    /// Replace what `SHOW TRANSACTIONS` shows as the metadata of this transaction.
+    /// The reply is [`Reply::Maps`], with the metadata of this transaction.
+    Metadata,
+    /// Replace the metadata of this transaction.
     SetMetadata(Properties),
     /// Tell the audit log that an export begins. The text names the procedure and what it exports.
     NoteExport(String),
@@ -83,6 +89,19 @@ pub enum Request {
     },
     /// The reply is [`Reply::Maps`].
     Automation(Box<AutomationRequest>),
+}
+
+/// A request about the connections of clients.
+#[derive(Debug)]
+pub enum ConnectionRequest {
+    List,
+    /// Close the connections with these ids.
+    Kill(Vec<String>),
+    /// Without a name, the database is the user's home database.
+    RoutingTable {
+        context: Properties,
+        database: Option<String>,
+    },
 }
 
 /// A request that changes or lists the jobs or the triggers of a database.

@@ -249,12 +249,15 @@ impl Memory {
                     Request::List(kotoba_cypher::Listing::Databases) => {
                         Reply::Rows(vec![vec!["neo4j".into(), "online".into(), true.into()]])
                     }
-                    Request::Settings | Request::List(_) | Request::StatementStatistics { .. } => {
-                        Reply::Rows(Vec::new())
-                    }
+                    Request::Settings
+                    | Request::Connections(_)
+                    | Request::List(_)
+                    | Request::StatementStatistics { .. } => Reply::Rows(Vec::new()),
                     Request::Status | Request::Transactions { .. } | Request::Automation(_) => Reply::Maps(Vec::new()),
                     Request::StartCommit(_) => Reply::Succeeded(false),
                     Request::RenewInput | Request::Sleep(_) | Request::Command(_) => Reply::Done,
+                    Request::LastCommitted => Reply::Rows(vec![vec![Value::Null]]),
+                    Request::Metadata => Reply::Maps(Vec::new()),
                     Request::Elapsed => Reply::Elapsed(Duration::ZERO),
                     other => panic!("only members answer {other:?}"),
                 }),

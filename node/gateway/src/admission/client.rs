@@ -31,6 +31,8 @@ pub(super) enum Holder {
 impl Client {
     /// This bit is set for the connections of Bolt, which are numbered apart from the others.
     pub const BOLT: u64 = 1 << 63;
+    /// This bit is set for the connections of the HTTP port.
+    pub const HTTP: u64 = 1 << 62;
     /// The client of the member's own work.
     pub const NONE: Client = Client::of_connection(u64::MAX);
 
@@ -83,9 +85,14 @@ impl Client {
     }
 
     pub fn connection_name(self) -> String {
-        let is_bolt = self.connection & Self::BOLT != 0;
-        let kind = if is_bolt { "bolt" } else { "connection" };
-        format!("{kind}-{}", self.connection & !Self::BOLT)
+        let kind = if self.connection & Self::BOLT != 0 {
+            "bolt"
+        } else if self.connection & Self::HTTP != 0 {
+            "http"
+        } else {
+            "connection"
+        };
+        format!("{kind}-{}", self.connection & !(Self::BOLT | Self::HTTP))
     }
 
     pub(super) fn tenants(self) -> impl Iterator<Item = Holder> {

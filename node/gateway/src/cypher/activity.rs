@@ -33,6 +33,7 @@ pub struct Activity {
     pub address: IpAddr,
     /// This is empty if the client has not logged in.
     pub user: String,
+    pub is_admin: bool,
     /// The admin who acts as that user.
     impersonated_by: Option<String>,
     /// This is set if the database runs the transaction by itself.
@@ -97,6 +98,7 @@ impl Listed {
             duty,
             address: rights.address(),
             user: rights.user().map(|user| user.name).unwrap_or_default(),
+            is_admin: rights.is_admin(),
             impersonated_by: rights.impersonated_by().map(str::to_owned),
             ..Activity::anonymous(&gateway, client)
         });
@@ -129,6 +131,7 @@ impl Activity {
             client,
             address: IpAddr::from([0; 4]),
             user: String::new(),
+            is_admin: false,
             impersonated_by: None,
             duty: None,
             began,

@@ -13,7 +13,9 @@ use tokio::time::timeout;
 
 use super::activity::{Activity, terminated};
 use super::execution::Prepared;
+use super::{Failure, code};
 use crate::Gateway;
+use crate::admission::Client;
 
 /// A member that does not answer in this time is left out.
 pub(super) const ANSWER_WITHIN: Duration = Duration::from_secs(2);
@@ -81,13 +83,23 @@ impl Gateway {
         message::decode(&answer.ok()?.ok()?.into_inner().rows).ok()
     }
 
+    /// Terminates the transactions that were begun over a connection. If a user is named, those of others go on.
+    pub fn terminate_transactions_of(&self, client: Client, user: Option<&str>) {
+        for activity in self.activities.all().values() {
+            if activity.client.connection == client.connection && user.is_none_or(|user| activity.user == user) {
+                let message = "the transaction was ended, because its connection was killed";
+                activity.terminate(Failure::new(code::TERMINATED, message));
+            }
+        }
+    }
+
     /// Lists or terminates the transactions that this member coordinates.
     pub fn list_transactions(&self, request: &ListTransactionsRequest) -> Vec<Properties> {
         let all = Vec::from_iter(self.activities.all().values().cloned());
         let visible = all.iter().filter(|activity| {
-            request.all_users
-                || activity.user == request.user
-                || request.databases.iter().any(|name| **name == *activity.database)
+            // A client with a member's certificate has no name either, but its transactions are not those of anonymous clients.
+            let is_own = activity.user == request.user && !(activity.user.is_empty() && activity.is_admin);
+            request.all_users || is_own || request.databases.iter().any(|name| **name == *activity.database)
         });
         if request.terminate.is_empty() {
             return visible.take(MAX_ROWS).map(|activity| describe(activity)).collect();

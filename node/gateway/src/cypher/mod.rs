@@ -33,7 +33,7 @@ pub(crate) use automation::{AutomationState, Observed};
 pub use automation::{LastRun, ReportedRun};
 pub(crate) use contention::Contention;
 use futures::future::BoxFuture;
-use kotoba_cypher::{Administration, Cell, Counters, Description, Language, Listing, User};
+use kotoba_cypher::{Administration, Cell, ConnectionRequest, Counters, Description, Language, Listing, User};
 use kotoba_graph::value::Value;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::meta::Actions;
@@ -95,6 +95,9 @@ pub trait Rights: Send + Sync {
 
     /// Returns the rows of a list of users, roles, privileges or databases that the client may see.
     fn list(&self, listing: Listing) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>>;
+
+    /// Returns the rows of a procedure about connections. It reaches only those that the client may see.
+    fn connections(&self, request: ConnectionRequest) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>>;
 
     /// Returns the gateway that opens the databases which a procedure names.
     fn default_gateway(&self) -> Result<Arc<Gateway>, Failure>;

@@ -476,6 +476,10 @@ impl Caller {
         self.anonymous != Role::Admin
     }
 
+    pub fn connection(&self) -> &ConnectionHandle {
+        &self.connection
+    }
+
     pub fn remote(&self) -> std::net::IpAddr {
         self.connection.remote
     }

@@ -71,7 +71,7 @@ pub const ISSUER_OF_OTHERS: Call = quiet("SetIssuerKeys for another issuer", Nee
 
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 91] = [
+pub const GRPC: [Call; 92] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -150,6 +150,7 @@ pub const GRPC: [Call; 91] = [
     call("/kotoba.v1.PeerService/GetReadIndexes", Need::Member),
     call("/kotoba.v1.PeerService/GetTransaction", Need::Member),
     call("/kotoba.v1.PeerService/ListTransactions", Need::Member),
+    call("/kotoba.v1.PeerService/ListConnections", Need::Member),
     call("/kotoba.v1.PeerService/GetLastRuns", Need::Member),
     call("/kotoba.v1.PeerService/GetStatementStatistics", Need::Member),
     call("/kotoba.v1.PeerService/AskProjectionHost", Need::Member),

@@ -24,6 +24,8 @@ const CLOSED_WITHIN: Duration = Duration::from_secs(1);
 const KEPT_FILES: u64 = 768;
 /// However few descriptors there are.
 const LEAST_CONNECTIONS: usize = 64;
+/// A port counts its connections from a random number below this, so that an id names one connection in the whole cluster.
+const FIRST_IDS: u64 = 1 << 48;
 
 /// How many connections a port takes, and how many it has.
 #[derive(Debug)]
@@ -98,7 +100,7 @@ pub fn accept(
         hello,
         tls,
         is_full: false,
-        accepted: 0,
+        last_id: rand::random_range(0..FIRST_IDS),
         evictable: Vec::new(),
     };
     futures::stream::unfold(acceptor, |mut acceptor| async move {
@@ -113,7 +115,7 @@ struct Acceptor {
     tls: Arc<Certificates>,
     /// Said once, not for every connection.
     is_full: bool,
-    accepted: u64,
+    last_id: u64,
     evictable: Vec<Weak<ConnectionHandle>>,
 }
 
@@ -126,8 +128,12 @@ impl Acceptor {
                 continue;
             };
             self.is_full = false;
-            self.accepted += 1;
-            let handle = Arc::new(ConnectionHandle::new(self.accepted, remote.ip().to_canonical(), permit));
+            self.last_id += 1;
+            // This fails only for a connection that is gone already.
+            let Ok(local) = stream.local_addr() else {
+                continue;
+            };
+            let handle = Arc::new(ConnectionHandle::new(self.last_id, local, remote, permit));
             if self.hello.evicts_idle {
                 self.evictable.retain(|handle| handle.strong_count() > 0);
                 self.evictable.push(Arc::downgrade(&handle));

@@ -1,6 +1,6 @@
 //! A connection as its port and its services see it.
 
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::task::Waker;
@@ -16,7 +16,11 @@ use tokio::sync::OwnedSemaphorePermit;
 pub struct ConnectionHandle {
     /// Unique on its port.
     pub id: u64,
+    pub local: SocketAddr,
     pub remote: IpAddr,
+    remote_port: u16,
+    /// The user who has logged in over Bolt, or has sent the last request to an API of HTTP.
+    user: Mutex<Option<String>>,
     /// Set where it has TLS, before its first request is read.
     tls: OnceLock<Option<Chain>>,
     /// A digest of the last login that has succeeded on it.
@@ -35,10 +39,13 @@ pub struct ConnectionHandle {
 }
 
 impl ConnectionHandle {
-    pub(super) fn new(id: u64, remote: IpAddr, permit: OwnedSemaphorePermit) -> Self {
+    pub(super) fn new(id: u64, local: SocketAddr, remote: SocketAddr, permit: OwnedSemaphorePermit) -> Self {
         ConnectionHandle {
             id,
-            remote,
+            local: SocketAddr::new(local.ip().to_canonical(), local.port()),
+            remote: remote.ip().to_canonical(),
+            remote_port: remote.port(),
+            user: Mutex::default(),
             tls: OnceLock::new(),
             login: Mutex::default(),
             permit: Mutex::new(Some(permit)),
@@ -50,6 +57,31 @@ impl ConnectionHandle {
             is_closed: AtomicBool::new(false),
             task: AtomicWaker::new(),
         }
+    }
+
+    pub fn remote_address(&self) -> SocketAddr {
+        SocketAddr::new(self.remote, self.remote_port)
+    }
+
+    pub fn age(&self) -> Duration {
+        self.opened.elapsed()
+    }
+
+    pub(super) fn user(&self) -> Option<String> {
+        self.user.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    pub fn note_user(&self, name: Option<&str>) {
+        let mut user = self.user.lock().unwrap_or_else(PoisonError::into_inner);
+        if user.as_deref() != name {
+            *user = name.map(str::to_owned);
+        }
+    }
+
+    /// Returns false once either side has closed it.
+    pub(super) fn is_open(&self) -> bool {
+        let is_counted = self.permit.lock().unwrap_or_else(PoisonError::into_inner).is_some();
+        is_counted && !self.is_closed.load(Ordering::SeqCst)
     }
 
     pub(super) fn note_tls(&self, chain: Option<Chain>) -> &Option<Chain> {

@@ -27,6 +27,7 @@ mod connection;
 mod connections;
 mod handle;
 pub mod http;
+mod listed;
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -40,6 +41,7 @@ use futures::Stream;
 pub use handle::ConnectionHandle;
 use kotoba_proto::calls::{CONNECTION_WINDOW_BYTES, STREAM_WINDOW_BYTES};
 use kotoba_tls::Protocol;
+pub use listed::{ListedConnection, ListedConnections};
 use tokio::net::{TcpListener, TcpSocket};
 use tokio_util::sync::CancellationToken;
 use tonic::transport::Server;

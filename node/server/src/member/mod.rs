@@ -47,7 +47,7 @@ use tracing::{error, info, warn};
 use crate::audit::Audit;
 use crate::config::Config;
 use crate::disk_space::Space;
-use crate::listen::Certificates;
+use crate::listen::{Certificates, ListedConnections};
 use crate::member::copies::marks::{Marks, MarksError};
 use crate::member::copies::{Gate, Hearing};
 use crate::member::directory::{Directory, DirectoryError};
@@ -116,6 +116,7 @@ pub struct Process {
     pub clients_cancelled_at: Arc<OnceLock<tokio::time::Instant>>,
     /// Set once a routing driver has connected that was given one of the inside names.
     pub has_inside_drivers: AtomicBool,
+    pub connections: ListedConnections,
     identity: Mutex<Identity>,
     /// Closed until the member may take part in its cluster.
     pub gate: Arc<Gate>,
@@ -167,6 +168,7 @@ impl Process {
             clients_cancel: cancel.child_token(),
             clients_cancelled_at: Arc::default(),
             has_inside_drivers: AtomicBool::new(false),
+            connections: ListedConnections::default(),
             cancel,
             identity: Mutex::new(identity),
             marks: Arc::new(Mutex::new(marks)),

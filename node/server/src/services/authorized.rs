@@ -6,7 +6,7 @@ use std::task::{Context, Poll};
 
 use futures::future::{BoxFuture, Either};
 use futures::{Stream, StreamExt};
-use kotoba_cypher::{Administration, Listing};
+use kotoba_cypher::{Administration, ConnectionRequest, Listing};
 use kotoba_gateway::Gateway;
 use kotoba_gateway::admission::Client;
 use kotoba_gateway::cypher::{AuditRecord, AuditedAction, Failure, Rights, code};
@@ -199,6 +199,10 @@ impl Rights for Caller {
         Caller::user(self)
     }
 
+    fn impersonated_by(&self) -> Option<&str> {
+        Caller::impersonated_by(self)
+    }
+
     fn is_admin(&self) -> bool {
         self.may(table::Need::Admin)
     }
@@ -256,6 +260,10 @@ impl Rights for Caller {
 
     fn list(&self, listing: Listing) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>> {
         Box::pin(super::administration::list(self, listing))
+    }
+
+    fn connections(&self, request: ConnectionRequest) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>> {
+        Box::pin(super::connections::answer(self, request))
     }
 
     fn default_gateway(&self) -> Result<Arc<Gateway>, Failure> {

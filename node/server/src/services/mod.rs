@@ -9,6 +9,7 @@ mod backup;
 mod bolt;
 mod changes;
 pub mod client;
+mod connections;
 mod convert;
 mod cypher;
 mod databases;

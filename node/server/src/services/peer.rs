@@ -16,13 +16,13 @@ use kotoba_proto::v1::peer_service_server::PeerService;
 use kotoba_proto::v1::{
     AssignRequest, AssignResponse, ChangeReplicasRequest, ChangeReplicasResponse, Envelope, GetLogEndsRequest,
     GetLogEndsResponse, GetMetaVoteRequest, GetStatusResponse, GetTransactionRequest, GetTransactionResponse,
-    LastRunsRequest, LastRunsResponse, LeaderStatusRequest, ListTransactionsRequest, ListTransactionsResponse,
-    MetaAnswer, MetaCommand, NotedDigest, ObserveReplicasRequest, ObserveReplicasResponse, ObservedReplica,
-    PartPartition, PartitionRequest, PartitionResponse, PartitionsRequest, PartitionsResponse, PassOnRequest,
-    PassOnResponse, ProjectionHostRequest, ProjectionHostResponse, ReadIndexesRequest, ReadIndexesResponse,
-    ReplicaProgress, RunFragmentRequest, RunFragmentResponse, SavedVote, StatementStatisticsRequest,
-    StatementStatisticsResponse, TakeTimestampsRequest, TakeTimestampsResponse, TellMarkRequest, TellMarkResponse,
-    WriteFenceRequest, WriteFenceResponse,
+    LastRunsRequest, LastRunsResponse, LeaderStatusRequest, ListConnectionsRequest, ListConnectionsResponse,
+    ListTransactionsRequest, ListTransactionsResponse, MetaAnswer, MetaCommand, NotedDigest, ObserveReplicasRequest,
+    ObserveReplicasResponse, ObservedReplica, PartPartition, PartitionRequest, PartitionResponse, PartitionsRequest,
+    PartitionsResponse, PassOnRequest, PassOnResponse, ProjectionHostRequest, ProjectionHostResponse,
+    ReadIndexesRequest, ReadIndexesResponse, ReplicaProgress, RunFragmentRequest, RunFragmentResponse, SavedVote,
+    StatementStatisticsRequest, StatementStatisticsResponse, TakeTimestampsRequest, TakeTimestampsResponse,
+    TellMarkRequest, TellMarkResponse, WriteFenceRequest, WriteFenceResponse,
 };
 use kotoba_raft::{Group, MembershipError, ProposeError};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
@@ -224,6 +224,13 @@ impl PeerService for PeerEndpoint {
         Ok(Response::new(ListTransactionsResponse {
             rows: message::encode(&rows).into(),
         }))
+    }
+
+    async fn list_connections(&self, request: Request<ListConnectionsRequest>) -> Answer<ListConnectionsResponse> {
+        let request = request.into_inner();
+        self.member(request.envelope.as_ref())?;
+        let connections = super::connections::of_this_member(&self.process, &request);
+        Ok(Response::new(ListConnectionsResponse { connections }))
     }
 
     async fn get_statement_statistics(

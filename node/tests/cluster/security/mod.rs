@@ -1,6 +1,8 @@
 //! TLS and access on real members. The certificates are those of `kotoba cert`.
 
+mod authors;
 mod command;
+mod connections;
 mod matrix;
 mod protocols;
 mod resources;

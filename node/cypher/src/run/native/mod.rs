@@ -5,7 +5,9 @@ mod catalogue;
 mod changes;
 mod check;
 mod code;
+mod connections;
 mod csv;
+mod names;
 mod rules;
 pub mod transactions;
 mod violations;
@@ -50,15 +52,24 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
     ("db.create.setRelationshipVectorProperty", |call| {
         Box::pin(set_vector(call))
     }),
+    ("db.createLabel", |call| Box::pin(names::check_new(call))),
+    ("db.createProperty", |call| Box::pin(names::check_new(call))),
+    ("db.createRelationshipType", |call| Box::pin(names::check_new(call))),
     ("db.indexes", |call| {
         Box::pin(call.give_all(rules::indexes(&call.context.schema)))
     }),
     ("db.info", |call| {
         Box::pin(call.give([Datum::Null, (&*call.context.database).into(), Datum::Null]))
     }),
+    ("db.resampleIndex", |call| Box::pin(names::check_index(call))),
     ("dbms.components", |call| Box::pin(components(call))),
     ("dbms.functions", |call| Box::pin(catalogue::functions(call))),
+    ("dbms.killConnections", |call| Box::pin(connections::kill(call))),
+    ("dbms.listConnections", |call| Box::pin(connections::list(call))),
     ("dbms.procedures", |call| Box::pin(catalogue::procedures(call))),
+    ("dbms.routing.getRoutingTable", |call| {
+        Box::pin(connections::routing_table(call))
+    }),
     ("kotoba.candidates", |call| Box::pin(candidates(call))),
     ("kotoba.checkConstraints", |call| Box::pin(check_constraints(call))),
     ("kotoba.checkIndexes", |call| Box::pin(check_indexes(call))),
@@ -71,6 +82,7 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
     ("kotoba.labelCounts", |call| {
         Box::pin(counts_by_name(call, Counted::Labels))
     }),
+    ("kotoba.lastChange", |call| Box::pin(changes::last_change(call))),
     ("kotoba.privileges", |call| Box::pin(administration::privileges(call))),
     ("kotoba.readCsv", |call| Box::pin(csv::read(call))),
     ("kotoba.relationshipCounts", |call| {
@@ -81,6 +93,7 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
     ("kotoba.statementStatistics", |call| {
         Box::pin(statement_statistics(call))
     }),
+    ("kotoba.statisticsSection", |call| Box::pin(names::section(call))),
     ("kotoba.status", |call| Box::pin(status(call))),
     ("kotoba.terminateTransactions", |call| {
         Box::pin(transactions::terminate(call))
@@ -89,6 +102,7 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
     ("kotoba.users", |call| {
         Box::pin(administration::list(call, Listing::Users))
     }),
+    ("tx.getMetaData", |call| Box::pin(get_metadata(call))),
     ("tx.setMetaData", |call| Box::pin(set_metadata(call))),
 ];
 
@@ -137,6 +151,11 @@ async fn components(call: &Invocation<'_>) -> Result<()> {
 async fn clear_plans(call: &Invocation<'_>) -> Result<()> {
     call.context.ask(Request::ClearPlans).await;
     call.give(["The query cache of this member was cleared.".into()]).await
+}
+
+async fn get_metadata(call: &Invocation<'_>) -> Result<()> {
+    let metadata = call.context.ask(Request::Metadata).await.into_maps().pop();
+    call.give([Value::Map(metadata.unwrap_or_default()).into()]).await
 }
 
 async fn set_metadata(call: &Invocation<'_>) -> Result<()> {

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use futures::future::{BoxFuture, ready};
-use kotoba_cypher::{Administration, ChangeReport, Listing, User};
+use kotoba_cypher::{Administration, ChangeReport, ConnectionRequest, Listing, User};
 use kotoba_graph::schema::Schema;
 use kotoba_graph::value::{Properties, Value};
 use kotoba_state::meta::{Access, Actions, Role};
@@ -102,6 +102,10 @@ impl Rights for DutyRights {
         })
     }
 
+    fn impersonated_by(&self) -> Option<&str> {
+        None
+    }
+
     fn is_admin(&self) -> bool {
         false
     }
@@ -160,6 +164,10 @@ impl Rights for DutyRights {
     }
 
     fn list(&self, _: Listing) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>> {
+        Box::pin(ready(Err(only_its_graph())))
+    }
+
+    fn connections(&self, _: ConnectionRequest) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>> {
         Box::pin(ready(Err(only_its_graph())))
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use futures::future::BoxFuture;
-use kotoba_cypher::{AutomationRequest, Cell, Command, Counters, ErrorKind, Handle, Reply, Request};
+use kotoba_cypher::{AutomationRequest, Cell, Command, ConnectionRequest, Counters, ErrorKind, Handle, Reply, Request};
 use kotoba_graph::key::DatabaseId;
 use kotoba_graph::limits::shortened;
 use kotoba_graph::value::{Properties, Value};
@@ -47,7 +47,7 @@ impl Attempt {
         if is_automatic
             && matches!(
                 request,
-                Request::Transactions { .. } | Request::Command(_) | Request::ClearPlans
+                Request::Transactions { .. } | Request::Connections(_) | Request::Command(_) | Request::ClearPlans
             )
         {
             return Err(only_its_graph());
@@ -67,6 +67,13 @@ impl Attempt {
                     self.audit(&statement, AuditedAction::Termination, &terminate.join(", "));
                 }
                 Reply::Maps(self.gateway.transactions_of_cluster(&statement, terminate).await)
+            }
+            Request::Connections(request) => {
+                self.journal = None;
+                if let ConnectionRequest::Kill(ids) = &*request {
+                    self.audit(&statement, AuditedAction::Termination, &ids.join(", "));
+                }
+                Reply::Rows(statement.rights()?.connections(*request).await?)
             }
             Request::NoteExport(description) => {
                 self.audit(&statement, AuditedAction::Export, &description);
@@ -93,6 +100,10 @@ impl Attempt {
                 Reply::Text(self.gateway.current_position(snapshot).await?)
             }
             Request::EarliestPosition => Reply::Text(self.gateway.earliest_position().await?),
+            Request::LastCommitted => {
+                let last = self.gateway.last_committed().await;
+                Reply::Rows(vec![vec![last.map_or(Value::Null, |at| at.0.cast_signed().into())]])
+            }
             Request::OpenChanges { from, selectors } => {
                 // A commit cannot check these reads, so a transaction that runs again could give other rows unnoticed.
                 self.journal = None;
@@ -109,6 +120,7 @@ impl Attempt {
                 }
             }
             Request::ReadChanges(handle) => self.read_changes(&handle).await?,
+            Request::Metadata => Reply::Maps(vec![self.activity.state().metadata.clone()]),
             Request::SetMetadata(metadata) => {
                 self.activity.set_metadata(metadata);
                 Reply::Done

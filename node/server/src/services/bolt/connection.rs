@@ -17,9 +17,7 @@ use std::time::Duration;
 use kotoba_bolt::{Answer, HANDSHAKE_BYTES, MAGIC, Metadata, Packer, Request, Version, footprint, is_commit, is_reset};
 use kotoba_gateway::admission::{Client, Grant, on_own_thread};
 use kotoba_gateway::cypher::{Failure, Session, Statement, code};
-use kotoba_graph::placement::DatabaseSlots;
 use kotoba_graph::value::Value;
-use kotoba_state::meta::{SYSTEM_DATABASE, normal_database_name};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::{Instant, timeout, timeout_at};
 
@@ -35,7 +33,6 @@ use crate::access::table::{BOLT, Call};
 use crate::access::{Authorizer, Caller, Login};
 use crate::listen::ConnectionHandle;
 use crate::member::Process;
-use crate::member::fitness::Impairment;
 use crate::metrics::Requests;
 use crate::services::authorized::refusal_failure;
 
@@ -82,7 +79,6 @@ struct Peer {
     login: Login,
     requests: Requests,
     client: Client,
-    port: u16,
     version: Version,
     /// The client has chosen the version from a list.
     has_manifest: bool,
@@ -115,12 +111,11 @@ impl<T: AsyncRead + AsyncWrite + Send + Unpin> Transport for T {}
 pub struct Accepted {
     pub handle: Arc<ConnectionHandle>,
     pub client: Client,
-    pub port: u16,
 }
 
 pub async fn serve(
     mut stream: Box<dyn Transport>,
-    Accepted { handle, client, port }: Accepted,
+    Accepted { handle, client }: Accepted,
     bolt: Bolt,
 ) -> io::Result<()> {
     let (process, cancel) = (bolt.process.clone(), bolt.process.clients_cancel.clone());
@@ -144,7 +139,6 @@ pub async fn serve(
         needs_neo4j_5: false,
         requests: bolt.metrics.requests.clone(),
         client,
-        port,
         version,
         has_manifest,
         state: State::Connected,
@@ -324,7 +318,8 @@ impl Peer {
                 return Err(Failure::new(code::TIMED_OUT, message));
             }
             (State::Ready, Request::Logoff) if self.version.has_logon() && self.session()?.is_idle() => {
-                self.state = State::Greeted
+                self.handle.note_user(None);
+                self.state = State::Greeted;
             }
             (State::Ready, Request::Telemetry) => {}
             (State::Ready, Request::Route { context, extra }) => return self.route(context, extra).await,
@@ -406,6 +401,7 @@ impl Peer {
         let identified = self.out.keep_alive_during(identified).await;
         let is_in_transaction = self.is_in_transaction();
         let admitted = identified
+            .inspect(|caller| self.handle.note_user(caller.user_name()))
             .and_then(|caller| match is_in_transaction {
                 true => Ok(caller),
                 false => caller.check_expiry(call).map(|()| caller),
@@ -413,21 +409,6 @@ impl Peer {
             .and_then(|caller| caller.impersonating(self.options.impersonated.as_deref()))
             .and_then(|caller| caller.check(call).map(|()| caller));
         admitted.map_err(|refusal| refusal_failure(&self.process, &refusal))
-    }
-
-    /// Before Bolt 4.3, a driver asks for the routing table by a procedure. It gets a statement that returns the table.
-    async fn routing_statement(&mut self, statement: Statement, caller: &Caller) -> Result<Statement, Failure> {
-        let context = match statement.parameters.get("context") {
-            Some(Value::Map(context)) => context.clone(),
-            _ => Metadata::new(),
-        };
-        let database = caller.chosen_database(metadata::text(&statement.parameters, "database"));
-        let table = self.routing_table(&context, &database).await?;
-        Ok(Statement {
-            text: "RETURN $rt.ttl AS ttl, $rt.servers AS servers".to_owned(),
-            parameters: table,
-            bytes: 0,
-        })
     }
 
     fn is_in_transaction(&self) -> bool {
@@ -456,42 +437,14 @@ impl Peer {
         }
         self.options.impersonated = asked.impersonated;
         let database = self.admit(BOLT).await?.chosen_database(asked.database.as_deref());
-        self.routing_table(&context, &database).await
-    }
-
-    async fn routing_table(&mut self, context: &Metadata, database: &str) -> Result<Metadata, Failure> {
-        let running = self.process.running();
-        let name = normal_database_name(database);
-        let mut slots = DatabaseSlots::ALL;
-        if let Some(gateway) = running
-            .as_ref()
-            .and_then(|running| running.gateway())
-            .filter(|_| name != SYSTEM_DATABASE)
-        {
-            let opening = Box::pin(gateway.open_database(&name));
-            slots = self.out.keep_alive_during(opening).await?.slots();
-        }
-        let tls = self.process.certificates.loaded().filter(|_| self.handle.has_tls());
-        let own = route::Own {
-            certificate: tls.as_ref().map(|tls| tls.certificate_for_clients.as_str()),
-            config: &self.process.config,
-            port: self.port,
-            id: running.as_ref().map(|running| running.me),
-            meta_leader: running.as_ref().and_then(|running| running.meta_client.leader()),
-            steps_aside: self.process.fitness.refusal().is_some() || self.process.clients_cancel.is_cancelled(),
-            is_isolated: self.process.fitness.refusal() == Some(Impairment::Isolated),
-        };
-        let mut fields = Fields::new(context.clone());
-        let dialled = fields.text("address")?;
-        let region = fields.text("region")?;
-        let driver = route::Driver {
-            dialled: dialled.as_deref(),
-            region: region.as_deref(),
-            reads_nearby: Choice::of_address(context)?.is_weak(),
-            slots,
-        };
-        let catalogue = running.map(|running| running.catalogue.get()).unwrap_or_default();
-        Ok(route::table(&driver, &own, &catalogue, database))
+        let table = Box::pin(route::table_for(&self.process, &self.handle, context, &database));
+        let table = self.out.keep_alive_during(table).await?;
+        let entries = metadata::of([
+            ("ttl", table.ttl_s.into()),
+            ("db", Value::String(database)),
+            ("servers", table.servers),
+        ]);
+        Ok(metadata::of([("rt", Value::Map(entries))]))
     }
 }
 

@@ -36,13 +36,6 @@ pub fn of<const N: usize>(entries: [(&str, Value); N]) -> Metadata {
         .collect()
 }
 
-pub fn text<'a>(metadata: &'a Metadata, key: &str) -> Option<&'a str> {
-    match metadata.get(key)? {
-        Value::String(text) => Some(text),
-        _ => None,
-    }
-}
-
 /// Returns the newest timestamp that a list of bookmarks names.
 pub fn latest_bookmark(bookmarks: &[String]) -> Result<Option<Timestamp>, Failure> {
     let mut latest = None;

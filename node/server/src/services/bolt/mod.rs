@@ -10,7 +10,7 @@ pub(super) mod metadata;
 pub(super) mod notifications;
 pub(super) mod options;
 mod outbox;
-mod route;
+pub(super) mod route;
 mod websocket;
 
 use std::io;
@@ -59,14 +59,14 @@ impl Bolt {
     ) -> anyhow::Result<()> {
         let mut accepted = match port {
             Some((listener, routes)) => {
-                let (this, port) = (self.clone(), listener.local_addr()?.port());
+                let this = self.clone();
                 let incoming = listen::for_bolt(
                     listener,
                     self.metrics.client_connections.clone(),
                     self.process.certificates.clone(),
                 );
                 incoming
-                    .map(move |stream| this.clone().serve_socket(stream, port, routes.clone()))
+                    .map(move |stream| this.clone().serve_socket(stream, routes.clone()))
                     .boxed()
             }
             None => futures::stream::pending().boxed(),
@@ -92,12 +92,7 @@ impl Bolt {
         Ok(())
     }
 
-    fn serve_socket(
-        self,
-        stream: io::Result<Connection>,
-        port: u16,
-        routes: Router,
-    ) -> BoxFuture<'static, io::Result<()>> {
+    fn serve_socket(self, stream: io::Result<Connection>, routes: Router) -> BoxFuture<'static, io::Result<()>> {
         Box::pin(async move {
             let (mut stream, cancel) = (stream?, self.process.clients_cancel.clone());
             let Some(first) = cancel.run_until_cancelled(timeout(LOGIN_WITHIN, stream.peek())).await else {
@@ -110,7 +105,7 @@ impl Bolt {
             }
             let handle = stream.connect_info();
             let client = Client::of_connection(BOLT_CLIENTS | handle.id);
-            connection::serve(Box::new(stream), Accepted { handle, client, port }, self).await
+            connection::serve(Box::new(stream), Accepted { handle, client }, self).await
         })
     }
 

@@ -5,22 +5,33 @@
 //! balancer or a port-forward, and the driver is told to keep to it.
 
 use kotoba_bolt::Metadata;
+use kotoba_gateway::cypher::Failure;
 use kotoba_graph::placement::DatabaseSlots;
 use kotoba_graph::value::Value;
 use kotoba_state::ids::{GroupId, MemberId};
-use kotoba_state::meta::{Catalogue, Member, ReplicaRole};
+use kotoba_state::meta::{Catalogue, Member, ReplicaRole, SYSTEM_DATABASE, normal_database_name};
 
+use super::consistency::Choice;
+use super::fields::Fields;
 use super::metadata;
 use crate::config::Config;
+use crate::listen::ConnectionHandle;
 use crate::member::Process;
 use crate::member::addresses::bolt_of;
+use crate::member::fitness::Impairment;
 
 const TTL_S: i64 = 60;
 /// If the table prefers some members, a stale one sends requests to a slower member, and no error tells the driver.
 const SHORT_TTL_S: i64 = 10;
 
+pub struct Table {
+    pub ttl_s: i64,
+    /// A list with a map for each role.
+    pub servers: Value,
+}
+
 /// The member that is asked.
-pub struct Own<'a> {
+struct Own<'a> {
     pub config: &'a Config,
     /// The port that the request arrived on.
     pub port: u16,
@@ -35,7 +46,7 @@ pub struct Own<'a> {
 
 /// What the routing context says of the driver that asks.
 #[derive(Default)]
-pub struct Driver<'a> {
+struct Driver<'a> {
     pub dialled: Option<&'a str>,
     pub region: Option<&'a str>,
     /// Its reads are not Strong.
@@ -51,7 +62,45 @@ struct Servers {
     writers: Vec<String>,
 }
 
-pub fn table(driver: &Driver, own: &Own, catalogue: &Catalogue, database: &str) -> Metadata {
+/// Returns the table of a database for the client of a connection.
+pub async fn table_for(
+    process: &Process,
+    connection: &ConnectionHandle,
+    context: Metadata,
+    database: &str,
+) -> Result<Table, Failure> {
+    let running = process.running();
+    let name = normal_database_name(database);
+    let gateway = running.as_ref().and_then(|running| running.gateway());
+    let slots = match gateway.filter(|_| name != SYSTEM_DATABASE) {
+        Some(gateway) => gateway.open_database(&name).await?.slots(),
+        None => DatabaseSlots::ALL,
+    };
+    let tls = process.certificates.loaded().filter(|_| connection.has_tls());
+    let own = Own {
+        certificate: tls.as_ref().map(|tls| tls.certificate_for_clients.as_str()),
+        config: &process.config,
+        port: connection.local.port(),
+        id: running.as_ref().map(|running| running.me),
+        meta_leader: running.as_ref().and_then(|running| running.meta_client.leader()),
+        steps_aside: process.fitness.refusal().is_some() || process.clients_cancel.is_cancelled(),
+        is_isolated: process.fitness.refusal() == Some(Impairment::Isolated),
+    };
+    let reads_nearby = Choice::of_address(&context)?.is_weak();
+    let mut fields = Fields::new(context);
+    let dialled = fields.text("address")?;
+    let region = fields.text("region")?;
+    let driver = Driver {
+        dialled: dialled.as_deref(),
+        region: region.as_deref(),
+        reads_nearby,
+        slots,
+    };
+    let catalogue = running.map(|running| running.catalogue.get()).unwrap_or_default();
+    Ok(table(&driver, &own, &catalogue))
+}
+
+fn table(driver: &Driver, own: &Own, catalogue: &Catalogue) -> Table {
     let server = |(role, addresses): (&str, Vec<String>)| {
         let addresses = Value::List(addresses.into_iter().map(Value::String).collect());
         Value::Map(metadata::of([("role", role.into()), ("addresses", addresses)]))
@@ -71,14 +120,10 @@ pub fn table(driver: &Driver, own: &Own, catalogue: &Catalogue, database: &str) 
         || catalogue.has_regions()
         || catalogue.read_replicas().next().is_some()
         || catalogue.are_leaders_gathered();
-    metadata::of([(
-        "rt",
-        Value::Map(metadata::of([
-            ("ttl", if prefers_members { SHORT_TTL_S } else { TTL_S }.into()),
-            ("db", database.into()),
-            ("servers", servers),
-        ])),
-    )])
+    Table {
+        ttl_s: if prefers_members { SHORT_TTL_S } else { TTL_S },
+        servers,
+    }
 }
 
 fn servers(driver: &Driver, own: &Own, catalogue: &Catalogue) -> Servers {

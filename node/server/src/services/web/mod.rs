@@ -5,7 +5,6 @@ mod discovery;
 mod guard;
 pub(super) mod query;
 
-use std::io;
 use std::sync::Arc;
 
 use axum::Router;
@@ -32,7 +31,6 @@ use crate::listen::http::probe_routes;
 use crate::member::{Process, addresses};
 use crate::metrics::Metrics;
 
-const HTTP_CLIENTS: u64 = 1 << 62;
 /// Granted upgrades that Bolt has not taken yet; more wait.
 const WAITING_UPGRADES: usize = 64;
 
@@ -46,7 +44,6 @@ pub struct Web {
     /// Of the Query API, for which a member that stops waits.
     requests: TaskTracker,
     upgrades: mpsc::Sender<Upgrade>,
-    port: u16,
     /// Added to the number of a connection.
     clients: u64,
 }
@@ -57,12 +54,11 @@ impl Web {
         authorizer: Arc<Authorizer>,
         metrics: Arc<Metrics>,
         bolt_port: Option<TcpListener>,
-    ) -> io::Result<(Self, impl Future<Output = anyhow::Result<()>>)> {
+    ) -> (Self, impl Future<Output = anyhow::Result<()>>) {
         let process = authorizer.process.clone();
         let (upgrades, granted) = mpsc::channel(WAITING_UPGRADES);
         let web = Web {
-            port: process.config.http_listen.port(),
-            clients: HTTP_CLIENTS,
+            clients: Client::HTTP,
             transactions: Arc::default(),
             requests: TaskTracker::new(),
             process: process.clone(),
@@ -70,10 +66,10 @@ impl Web {
             metrics: metrics.clone(),
             upgrades,
         };
-        let bolt_port = bolt_port.map(|listener| web.bolt_routes(&listener).map(|routes| (listener, routes)));
-        let (bolt_port, transactions, requests) =
-            (bolt_port.transpose()?, web.transactions.clone(), web.requests.clone());
-        Ok((web, async move {
+        let bolt_port = bolt_port.map(|listener| (listener, web.bolt_routes()));
+        let transactions = web.transactions.clone();
+        let requests = web.requests.clone();
+        (web, async move {
             tokio::select! {
                 served = Bolt { process, authorizer, metrics }.serve(bolt_port, granted) => served?,
                 never = transactions.expire() => match never {},
@@ -81,7 +77,7 @@ impl Web {
             requests.close();
             requests.wait().await;
             Ok(())
-        }))
+        })
     }
 
     pub fn routes(self) -> Router {
@@ -102,7 +98,7 @@ impl Web {
         routes.with_state(self).merge(probes)
     }
 
-    fn bolt_routes(&self, listener: &TcpListener) -> io::Result<Router> {
+    fn bolt_routes(&self) -> Router {
         let any = async |State(web): State<Web>, request: Request| match web.guard().check_origin(request.headers()) {
             _ if !wants_websocket(&request) => refusal(
                 StatusCode::BAD_REQUEST,
@@ -111,11 +107,10 @@ impl Web {
             Ok(()) => web.upgrade(request).await,
             Err(reason) => web.forbid(&request, &reason),
         };
-        Ok(Router::new().fallback(any).with_state(Web {
-            port: listener.local_addr()?.port(),
+        Router::new().fallback(any).with_state(Web {
             clients: BOLT_CLIENTS,
             ..self.clone()
-        }))
+        })
     }
 
     async fn upgrade(&self, mut request: Request) -> Response {
@@ -128,8 +123,9 @@ impl Web {
         let Some(client) = self.client(&request) else {
             return refusal(StatusCode::SERVICE_UNAVAILABLE, TOO_MANY);
         };
-        let (handle, port) = (connection(&request).clone(), self.port);
-        let (connection, accepted) = (hyper::upgrade::on(&mut request), Accepted { handle, client, port });
+        let handle = connection(&request).clone();
+        let accepted = Accepted { handle, client };
+        let connection = hyper::upgrade::on(&mut request);
         if self.upgrades.send(Upgrade { connection, accepted }).await.is_err() {
             return refusal(StatusCode::SERVICE_UNAVAILABLE, "this member is stopping");
         }
@@ -194,6 +190,8 @@ async fn admit(State(web): State<Web>, request: Request, next: Next) -> Response
 
 /// Stands before every route of the HTTP port. A browser asks with OPTIONS, and without a login, whether it may send one.
 async fn authorize(State(web): State<Web>, route: MatchedPath, mut request: Request, next: Next) -> Response {
+    // A proxy sends the requests of several users over one connection, so the previous user no longer owns it.
+    connection(&request).note_user(None);
     let Some(call) = table::find(&table::HTTP, route.as_str()) else {
         return refusal(StatusCode::FORBIDDEN, "no role may use this path");
     };

@@ -37,6 +37,7 @@ impl Peer {
             Some(take_login(&mut fields)?)
         };
         fields.finish("HELLO")?;
+        self.process.connections.add(self.client, &self.handle, &user_agent);
 
         let mut answer = self.greeting();
         // The answer names the patches that apply, so a driver knows that the others were declined.
@@ -59,7 +60,7 @@ impl Peer {
         if !self.version.advertises_address() {
             return Ok(Metadata::new());
         }
-        let address = route::own_address(&self.process, self.port);
+        let address = route::own_address(&self.process, self.handle.local.port());
         Ok(metadata::of([("advertised_address", Value::String(address))]))
     }
 
@@ -100,7 +101,10 @@ impl Peer {
             admitted.await
         };
         match admitted {
-            Ok(caller) => self.note_tenants(&caller, &caller.chosen_database(None)),
+            Ok(caller) => {
+                self.handle.note_user(caller.user_name());
+                self.note_tenants(&caller, &caller.chosen_database(None));
+            }
             Err(Refusal::Starting) => {}
             Err(refusal) => return Err(refusal_failure(&self.process, &refusal)),
         }

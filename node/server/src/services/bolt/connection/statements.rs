@@ -13,8 +13,6 @@ use crate::access::table::{BOLT, Call, STATEMENT};
 use crate::services::bolt::metadata;
 use crate::services::bolt::options::TransactionOptions;
 
-const ROUTING_CALL: &str = "CALL dbms.routing.getRoutingTable(";
-
 impl Peer {
     pub(super) async fn begin(&mut self, extra: Metadata) -> Result<Metadata, Failure> {
         let asked = TransactionOptions::read(extra, "BEGIN")?;
@@ -39,11 +37,6 @@ impl Peer {
         } else {
             asked.check_implicit()?;
             self.prepare_transaction(asked, STATEMENT).await?
-        };
-        let statement = if statement.text.starts_with(ROUTING_CALL) {
-            Box::pin(self.routing_statement(statement, &caller)).await?
-        } else {
-            statement
         };
         let (session, out) = self.session_and_outbox()?;
         let running = session.run(statement, options, Arc::new(caller));

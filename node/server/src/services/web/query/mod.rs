@@ -31,7 +31,7 @@ use self::media::Media;
 use self::outbox::{Outbox, deliver};
 use self::transactions::Open;
 pub use self::transactions::Transactions;
-use super::{TOO_MANY, Web, text};
+use super::{TOO_MANY, Web, connection, text};
 use crate::access::Caller;
 use crate::access::table::STATEMENT;
 use crate::services::authorized::refusal_failure;
@@ -153,6 +153,10 @@ async fn enter(web: &Web, named: &Named, request: &mut Request) -> Result<Entere
     if web.process.clients_cancel.is_cancelled() {
         return Err(Failure::new(code::UNAVAILABLE, "this member is stopping"));
     }
+    web.process
+        .connections
+        .add(client, connection(request), text(request, header::USER_AGENT));
+    connection(request).note_user(caller.user_name());
     let database = normal_database_name(&named.database);
     let client = caller.client_in(client.connection, &database);
     let open = match &named.transaction {

@@ -212,7 +212,7 @@ impl Outbox {
 
     /// Sends another response in place of an answer that is held.
     pub fn replace(mut self, response: Response) {
-        debug_assert!(self.is_held());
+        assert!(self.is_held());
         if let Delivery::Held(head) = mem::replace(&mut self.delivery, Delivery::Ended) {
             let _ = head.send(response);
         }

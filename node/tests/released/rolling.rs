@@ -130,7 +130,12 @@ fn members_of_level_3_are_rolled_to_this_build_and_back_and_finished_with_databa
 
         roll(&mut cluster, &this_build(), &clients).await;
         await_window(&cluster, 3).await;
+        let thai = "CREATE FULLTEXT INDEX FOR (p:Page) ON EACH [p.text] \
+                    OPTIONS {indexConfig: {`fulltext.analyzer`: 'thai'}}";
+        let refusal = cluster.rows(thai).await.unwrap_err();
+        assert!(refusal.contains("the analyzer thai cannot be used until"), "{refusal}");
         finish_with_large_values(&cluster).await;
+        cluster.rows(thai).await.unwrap();
         let written = clients.end().await;
         written.assert_stored(&cluster.client_as(clerk)).await;
         assert_indexed(&cluster, shop::DATABASE, &written).await;

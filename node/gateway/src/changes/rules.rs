@@ -102,6 +102,9 @@ impl Gateway {
         if source.has_options_of_level_3() {
             self.check_level_of_search_options()?;
         }
+        for rule in &source.rules {
+            self.check_level_of_analyzer(&rule.definition)?;
+        }
         if source.needs_level_4() {
             self.check_level_of_options()?;
         }

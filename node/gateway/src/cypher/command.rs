@@ -7,7 +7,7 @@ use kotoba_graph::limits::shortened;
 use kotoba_graph::schema::{Definition, Kind, Refusal, Rule, Schema, State};
 use kotoba_graph::value::Properties;
 use kotoba_state::meta::{
-    Actions, LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SEARCH_OPTIONS, LEVEL_OF_SUBSTRINGS,
+    Actions, LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SEARCH_OPTIONS, LEVEL_OF_SUBSTRINGS, LEVEL_OF_TENANTS,
 };
 use kotoba_transaction::ReadError;
 use tokio::time::Instant;
@@ -79,6 +79,19 @@ impl Gateway {
         Err(Failure::new(code::LEVEL_TOO_LOW, message))
     }
 
+    pub(crate) fn check_level_of_analyzer(&self, definition: &Definition) -> Result<(), Failure> {
+        match definition.analyzer_of_level_4() {
+            Some(analyzer) if self.schemas.level() < LEVEL_OF_TENANTS => {
+                let name = analyzer.name();
+                let message = format!(
+                    "the analyzer {name} cannot be used until the upgrade is finished: see `kotoba upgrade status`"
+                );
+                Err(Failure::new(code::LEVEL_TOO_LOW, message))
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// False where it was there already.
     async fn create_rule(
         &self,
@@ -89,6 +102,7 @@ impl Gateway {
         if definition.has_options_of_level_3() {
             self.check_level_of_search_options()?;
         }
+        self.check_level_of_analyzer(definition)?;
         let is_expiring = matches!(definition.kind, Kind::Expiring { .. });
         if is_expiring {
             self.check_level_of_automation()?;

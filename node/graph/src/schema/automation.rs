@@ -171,7 +171,11 @@ impl Schema {
 
     /// Returns whether the releases before format level 4 cannot use this schema.
     pub fn needs_level_4(&self) -> bool {
-        self.options != Default::default() || !self.automation.is_empty() || self.has_scheduled_work()
+        let has_new_analyzer = |rule: &Rule| rule.definition.analyzer_of_level_4().is_some();
+        self.options != Default::default()
+            || !self.automation.is_empty()
+            || self.has_scheduled_work()
+            || self.rules.iter().any(has_new_analyzer)
     }
 
     /// Returns whether an index may delete its expired entities.

@@ -52,6 +52,18 @@ pub enum Analyzer {
     Whitespace,
     Keyword,
     Of(Language),
+    /// This variant and the following ones need format level 4.
+    Stop,
+    UnicodeWhitespace,
+    Classic,
+    Email,
+    Url,
+    UrlOrEmail,
+    Arabic,
+    Hindi,
+    Indonesian,
+    Persian,
+    Thai,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -109,6 +121,14 @@ impl Definition {
         self.search().is_some_and(|search| {
             matches!(search.method, Method::Text(Analyzer::Of(_))) || search.options.values().any(is_new)
         })
+    }
+
+    /// Returns its analyzer, if that needs format level 4.
+    pub fn analyzer_of_level_4(&self) -> Option<Analyzer> {
+        match self.search()?.method {
+            Method::Text(analyzer) if Analyzer::OF_LEVEL_4.contains(&analyzer) => Some(analyzer),
+            _ => None,
+        }
     }
 
     /// Returns the definition that a cluster at format level 3 stores for a new index.
@@ -257,6 +277,25 @@ mod tests {
             "000358000000020018000000000009 425a20b5fe93b1e5293cd011ffafa959",
         ];
         assert_eq!(forms, frozen);
+    }
+
+    #[test]
+    fn the_analyzers_of_level_4_follow_the_released_ones() {
+        let form = |analyzer: Analyzer| postcard::to_allocvec(&analyzer).unwrap();
+        assert_eq!(form(Analyzer::Of(Language::Turkish)), [8, 21]);
+        assert_eq!(Analyzer::OF_LEVEL_4.map(form).concat(), Vec::from_iter(9..20));
+
+        let mut search = Search::of_texts();
+        search.method = Method::Text(Analyzer::Thai);
+        let definition = Definition {
+            kind: Kind::Search(Box::new(search)),
+            of_edges: false,
+            label: "A".to_owned(),
+            properties: vec!["s".to_owned()],
+        };
+        let mut schema = Schema::default();
+        schema.create(None, &definition).unwrap();
+        assert!(schema.needs_level_4());
     }
 
     #[test]

@@ -25,9 +25,23 @@ impl Analyzer {
         Analyzer::Whitespace,
         Analyzer::Keyword,
     ];
+    pub(super) const OF_LEVEL_4: [Analyzer; 11] = [
+        Analyzer::Stop,
+        Analyzer::UnicodeWhitespace,
+        Analyzer::Classic,
+        Analyzer::Email,
+        Analyzer::Url,
+        Analyzer::UrlOrEmail,
+        Analyzer::Arabic,
+        Analyzer::Hindi,
+        Analyzer::Indonesian,
+        Analyzer::Persian,
+        Analyzer::Thai,
+    ];
 
     pub fn all() -> impl Iterator<Item = Analyzer> {
-        Self::OF_LEVEL_2.into_iter().chain(Language::ALL.map(Analyzer::Of))
+        let of_level_3 = Language::ALL.map(Analyzer::Of);
+        Self::OF_LEVEL_2.into_iter().chain(of_level_3).chain(Self::OF_LEVEL_4)
     }
 
     pub fn name(self) -> &'static str {
@@ -41,6 +55,17 @@ impl Analyzer {
             Analyzer::Whitespace => "whitespace",
             Analyzer::Keyword => "keyword",
             Analyzer::Of(language) => language.name(),
+            Analyzer::Stop => "stop",
+            Analyzer::UnicodeWhitespace => "unicode_whitespace",
+            Analyzer::Classic => "classic",
+            Analyzer::Email => "email",
+            Analyzer::Url => "url",
+            Analyzer::UrlOrEmail => "url_or_email",
+            Analyzer::Arabic => "arabic",
+            Analyzer::Hindi => "hindi",
+            Analyzer::Indonesian => "indonesian",
+            Analyzer::Persian => "persian",
+            Analyzer::Thai => "thai",
         }
     }
 

@@ -4,33 +4,16 @@ use frostem::{Algorithm, Stemmer};
 use kotoba_graph::schema::Analyzer;
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
-use unicode_properties::UnicodeEmoji;
+use unicode_properties::{GeneralCategory, GeneralCategoryGroup, UnicodeEmoji, UnicodeGeneralCategory};
 use unicode_segmentation::UnicodeSegmentation;
 
-use super::language;
+use super::stop_words::stop_words;
+use super::{address, arabic, classic, hindi, indonesian, language, thai};
 
 /// A longer word is cut into pieces of this length.
-const MAX_WORD_CHARACTERS: usize = 255;
-
-const ENGLISH_STOP_WORDS: &[&str] = &[
-    "a", "an", "and", "are", "as", "at", "be", "but", "by", "for", "if", "in", "into", "is", "it", "no", "not", "of",
-    "on", "or", "such", "that", "the", "their", "then", "there", "these", "they", "this", "to", "was", "will", "with",
-];
-const CJK_STOP_WORDS: &[&str] = &[
-    "a", "and", "are", "as", "at", "be", "but", "by", "for", "if", "in", "into", "is", "it", "no", "not", "of", "on",
-    "or", "s", "such", "t", "that", "the", "their", "then", "there", "these", "they", "this", "to", "was", "will",
-    "with", "www",
-];
-
-/// Returns the words that an analyzer leaves out, in ascending order.
-pub fn stop_words(analyzer: Analyzer) -> &'static [&'static str] {
-    match analyzer {
-        Analyzer::Standard | Analyzer::StandardFolding | Analyzer::English => ENGLISH_STOP_WORDS,
-        Analyzer::Cjk => CJK_STOP_WORDS,
-        Analyzer::Of(language) => language::stop_words(language),
-        Analyzer::StandardNoStopWords | Analyzer::Simple | Analyzer::Whitespace | Analyzer::Keyword => &[],
-    }
-}
+pub(super) const MAX_WORD_CHARACTERS: usize = 255;
+/// Persian writes this between a word and its affixes.
+const ZERO_WIDTH_NON_JOINER: char = '\u{200c}';
 
 /// Gives each term of a text with its position. A stop word takes a position too.
 ///
@@ -62,8 +45,24 @@ pub(super) fn analyze(analyzer: Analyzer, text: &str, position: &mut u32, mut gi
             .split(|character: char| !character.is_alphabetic())
             .for_each(take_pieces),
         Analyzer::Whitespace => text.split(is_breaking_space).for_each(take_pieces),
+        Analyzer::UnicodeWhitespace => text.split_whitespace().for_each(take_pieces),
+        Analyzer::Stop => text
+            .split(|character: char| character.general_category_group() != GeneralCategoryGroup::Letter)
+            .for_each(take_pieces),
+        Analyzer::Classic => classic::split(text, &mut take_pieces),
+        Analyzer::Email | Analyzer::Url | Analyzer::UrlOrEmail => {
+            let mut rest = text;
+            while let Some(address) = address::find(rest) {
+                split_words(&rest[..address.start], false, &mut take_pieces);
+                take_pieces(&rest[address.clone()]);
+                rest = &rest[address.end..];
+            }
+            split_words(rest, false, &mut take_pieces);
+        }
         _ if text.is_ascii() => text.unicode_words().for_each(take_pieces),
         Analyzer::Cjk => split_words(&with_usual_widths(text), true, &mut take_pieces),
+        Analyzer::Persian => split_words(&text.replace(ZERO_WIDTH_NON_JOINER, " "), false, &mut take_pieces),
+        Analyzer::Thai => split_words(text, false, &mut |run| thai::split(run, &mut take_pieces)),
         _ => split_words(text, false, &mut take_pieces),
     }
 }
@@ -72,21 +71,28 @@ pub(super) fn analyze(analyzer: Analyzer, text: &str, position: &mut u32, mut gi
 pub(super) fn normalize(analyzer: Analyzer, text: &str) -> String {
     let mut normalized = String::new();
     match analyzer {
-        Analyzer::Whitespace | Analyzer::Keyword => normalized.push_str(text),
+        Analyzer::Whitespace | Analyzer::UnicodeWhitespace | Analyzer::Keyword => normalized.push_str(text),
         Analyzer::Of(language) => return language::normalize(language, text),
         Analyzer::Cjk => push_lower_case(&with_usual_widths(text), &mut normalized),
+        Analyzer::Arabic => return arabic::normalize(&with_ascii_digits(text)),
+        Analyzer::Hindi => return hindi::normalize(&with_ascii_digits(text)),
+        Analyzer::Persian => return arabic::normalize_persian(&with_ascii_digits(text)),
+        Analyzer::Thai => return with_ascii_digits(text),
         _ => push_lower_case(text, &mut normalized),
     }
     normalized
 }
 
-/// Returns false for a stop word.
+/// Returns false for a stop word, and for a word of which nothing remains.
 fn make_term(analyzer: Analyzer, word: &str, term: &mut String) -> bool {
     term.clear();
     match analyzer {
-        Analyzer::Whitespace | Analyzer::Keyword => term.push_str(word),
+        Analyzer::Whitespace | Analyzer::UnicodeWhitespace | Analyzer::Keyword => term.push_str(word),
         Analyzer::Of(language) => return language::term(language, word).map(|stem| *term = stem).is_some(),
         Analyzer::English => push_lower_case(without_possessive(word), term),
+        // The stop words of Arabic are not normalized.
+        Analyzer::Arabic => *term = with_ascii_digits(word),
+        Analyzer::Hindi | Analyzer::Persian | Analyzer::Thai => *term = normalize(analyzer, word),
         _ => push_lower_case(word, term),
     }
     if stop_words(analyzer).binary_search(&term.as_str()).is_ok() {
@@ -95,9 +101,25 @@ fn make_term(analyzer: Analyzer, word: &str, term: &mut String) -> bool {
     match analyzer {
         Analyzer::English if term.len() > 2 => *term = Stemmer::new(Algorithm::Porter).stem(term).into_owned(),
         Analyzer::StandardFolding if !term.is_ascii() => *term = without_accents(term),
+        Analyzer::Arabic => *term = arabic::stem(&arabic::normalize(term)).to_owned(),
+        Analyzer::Hindi => *term = hindi::stem(term).to_owned(),
+        Analyzer::Indonesian => *term = indonesian::stem(term),
         _ => {}
     }
-    true
+    !term.is_empty() || word.is_empty()
+}
+
+/// Returns a word in lower case, with the digits of all scripts as ASCII digits.
+fn with_ascii_digits(word: &str) -> String {
+    let is_digit = |character: &char| character.general_category() == GeneralCategory::DecimalNumber;
+    let convert = |character: char| {
+        // Unicode has the ten digits of each script in a row.
+        match ('\0'..=character).rev().take_while(is_digit).count() {
+            0 => character.to_lowercase().next(),
+            count => char::from_digit((count as u32 - 1) % 10, 10),
+        }
+    };
+    word.chars().filter_map(convert).collect()
 }
 
 /// Each character becomes one character, whatever its neighbours are.
@@ -218,6 +240,8 @@ fn split_words(text: &str, makes_pairs: bool, give: &mut impl FnMut(&str)) {
 
 #[cfg(test)]
 mod tests {
+    use proptest::prelude::*;
+
     use super::*;
 
     fn terms(analyzer: Analyzer, text: &str) -> String {
@@ -230,7 +254,6 @@ mod tests {
 
     #[test]
     fn stop_words_leave_gaps() {
-        assert!(ENGLISH_STOP_WORDS.is_sorted() && CJK_STOP_WORDS.is_sorted());
         assert_eq!(
             terms(Analyzer::English, "The dog's running in Paris"),
             "1:dog 2:run 4:pari"
@@ -240,6 +263,33 @@ mod tests {
     #[test]
     fn only_adjacent_characters_make_pairs() {
         assert_eq!(terms(Analyzer::Cjk, "東京都 中、ｶﾞｽx"), "0:東京 1:京都 2:中 3:ガス 4:x");
+    }
+
+    /// Each line has an analyzer, a text, and the terms that Lucene 9.11 gives for it. Neo4j 5.26 uses that version.
+    #[test]
+    fn the_terms_are_those_of_lucene() {
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/src/text/lucene_terms.tsv");
+        let mut differences = Vec::new();
+        for line in std::fs::read_to_string(path).unwrap().lines() {
+            let [name, text, _] = Vec::from_iter(line.split('\t')).try_into().unwrap();
+            let own = format!("{name}\t{text}\t{}", terms(Analyzer::named(name).unwrap(), text));
+            if own != line {
+                differences.push(format!("- {line}\n+ {own}"));
+            }
+        }
+        assert!(differences.is_empty(), "\n{}", differences.join("\n"));
+    }
+
+    proptest! {
+        /// The European languages have a test of their own.
+        #[test]
+        fn no_text_makes_an_analyzer_fail_or_gives_an_empty_term(
+            text in r"([a-eA0-2.@:/'\[\] -]|[ء-ْ]|[ँ-्]|[ก-๙]|com|http://|mailto:|\PC){1,30}"
+        ) {
+            for analyzer in Analyzer::all().filter(|analyzer| !matches!(analyzer, Analyzer::Of(_))) {
+                analyze(analyzer, &text, &mut 0, |term, _| assert_ne!(term, "", "{analyzer:?}"));
+            }
+        }
     }
 
     #[test]

@@ -80,16 +80,16 @@ async fn names_what_cannot_move(source: &Neo4j) {
         source.bolt,
         &format!("CREATE (:Large {{n: 0, text: {text}, list: range(1, 70000)}})"),
     );
-    let options = "OPTIONS {indexConfig: {`fulltext.analyzer`: 'thai'}}";
+    let options = "OPTIONS {indexConfig: {`fulltext.analyzer`: 'sorani'}}";
     rows(
         source.bolt,
-        &format!("CREATE FULLTEXT INDEX thai FOR (a:Large) ON EACH [a.title] {options}"),
+        &format!("CREATE FULLTEXT INDEX sorani FOR (a:Large) ON EACH [a.title] {options}"),
     );
     let target = Cluster::of(1).await;
     let problems = [
         "(Large): property text holds 2097152 bytes",
         "(Large): property list has a list or map of 70000",
-        "lacks the analyzer thai",
+        "lacks the analyzer sorani",
         "these users of Neo4j are not moved: neo4j",
     ];
     assert_says(&migrate(source.bolt, &target, &[]).await.unwrap_err(), &problems);

@@ -130,7 +130,17 @@ pub async fn list_analyzers(call: &Invocation<'_>) -> Result<()> {
             Analyzer::Simple => "Finds runs of letters, in lower case.",
             Analyzer::Whitespace => "Splits the text at white space, and keeps its case.",
             Analyzer::Keyword => "Indexes the whole value as one term.",
-            Analyzer::Of(_) => "Finds the words of its language, in lower case, and reduces them to their stems.",
+            Analyzer::Of(_) | Analyzer::Arabic | Analyzer::Hindi | Analyzer::Indonesian => {
+                "Finds the words of its language, in lower case, and reduces them to their stems."
+            }
+            Analyzer::Stop => "Finds runs of letters, in lower case, without English stop words.",
+            Analyzer::UnicodeWhitespace => "Works like whitespace, and also splits at spaces that do not break a line.",
+            Analyzer::Classic => "Works like standard, and keeps addresses of email and product numbers whole.",
+            Analyzer::Email | Analyzer::Url | Analyzer::UrlOrEmail => {
+                "Works like standard, and keeps URLs and addresses of email whole."
+            }
+            Analyzer::Persian => "Finds Persian words, and unifies the variants of their letters.",
+            Analyzer::Thai => "Finds Thai words by a dictionary.",
         };
         let words = stop_words(analyzer).iter().map(|word| Datum::from(*word));
         call.give([analyzer.name().into(), description.into(), words.collect()])

@@ -268,7 +268,7 @@ impl Parser<'_> {
     fn list(&mut self) -> Result<ExprKind> {
         let is_variable = self.peek().is_name() && !CONSTANTS.iter().any(|(word, _)| self.peek().is(word));
         let pattern = self.position + 2 * usize::from(is_variable && self.ahead(1).is("="));
-        let kind = if is_variable && self.ahead(1).is("IN") && !self.bracket_holds(",") {
+        let kind = if is_variable && self.ahead(1).is("IN") && !self.has_several_elements() {
             let iteration = self.iteration(Self::expression_before_bar)?;
             ExprKind::Comprehension(iteration, self.behind("|", Self::expression)?)
         } else if self.begins_pattern(pattern) && self.bracket_holds("|") {
@@ -277,6 +277,17 @@ impl Parser<'_> {
             return Ok(ExprKind::List(self.until("]", Self::expression)?));
         };
         self.expect("]").map(|()| kind)
+    }
+
+    /// Returns whether the bracket that was just opened has a comma between elements.
+    ///
+    /// After `|` or `WHERE`, the bracket is a comprehension, in which a `CASE` can have commas.
+    fn has_several_elements(&self) -> bool {
+        let marks = ["|", "WHERE", "CASE", ","];
+        let mut tokens = self.positions_in_bracket().map(|position| self.token(position));
+        let first_mark = tokens.find(|token| marks.iter().any(|mark| token.is(mark)));
+        let is_comprehension = first_mark.is_some_and(|token| token.is("|") || token.is("WHERE"));
+        self.bracket_holds(",") && !(is_comprehension && self.bracket_holds("CASE"))
     }
 
     /// Whether the bracket that was just opened has this symbol outside of inner brackets.

@@ -151,7 +151,8 @@ async fn compile(call: &Invocation<'_>, text: &str) -> Result<Nested> {
     permitted(call, Nested::compile(call, text, &given, &given).await?)
 }
 
-fn permitted(call: &Invocation<'_>, statement: Nested) -> Result<Nested> {
+/// Refuses a statement that writes, unless the calling procedure may write.
+pub(super) fn permitted(call: &Invocation<'_>, statement: Nested) -> Result<Nested> {
     // The caller's rights were checked for the mode of this procedure, before the statement was known.
     if statement.plan.writes && call.builtin.mode != Mode::Write {
         let refusal = call.failure("the statement writes: use apoc.cypher.doIt, apoc.do.when or apoc.do.case");

@@ -15,6 +15,27 @@ time + apoc.date.convert(addValue, addUnit, unit)
 // Returns the time of the statement in milliseconds since 1970.
 datetime.statement().epochMillis
 
+// FUNCTION apoc.date.field(time :: INTEGER, unit = 'd' :: STRING, timezone = 'UTC' :: STRING) :: INTEGER
+// Returns one field of a time in milliseconds since 1970. The units are `ms`, `s`, `m`, `h`, `d`, `weekday`, `month`
+// and `year`. Monday is the weekday 1.
+CASE WHEN time IS NOT NULL THEN head([moment IN [datetime({epochMillis: time, timezone: timezone})] |
+  CASE toLower(unit)
+    WHEN 'ms', 'milli', 'millis', 'milliseconds' THEN moment.millisecond
+    WHEN 's', 'second', 'seconds' THEN moment.second
+    WHEN 'm', 'minute', 'minutes' THEN moment.minute
+    WHEN 'h', 'hour', 'hours' THEN moment.hour
+    WHEN 'd', 'day', 'days' THEN moment.day
+    WHEN 'w', 'weekday', 'weekdays' THEN moment.dayOfWeek
+    WHEN 'month', 'months' THEN moment.month
+    WHEN 'year', 'years' THEN moment.year
+    ELSE apoc.util.validatePredicate(true, '%s is not a unit: use ms, s, m, h, d, weekday, month or year', [unit])
+  END
+]) END
+
+// FUNCTION apoc.date.fields(date :: STRING, pattern = 'yyyy-MM-dd HH:mm:ss' :: STRING) :: MAP
+// Returns those of `years`, `months`, `days`, `weekdays`, `hours`, `minutes` and `seconds` that a text determines, and
+// its zone as `zoneid`. The pattern is as in `apoc.temporal.format`.
+
 // FUNCTION apoc.date.format(time :: INTEGER, unit = 'ms' :: STRING, format = 'yyyy-MM-dd HH:mm:ss' :: STRING,
 //   timezone = '' :: STRING) :: STRING
 // Writes a time since 1970 in a format. A format is a pattern of Java's `SimpleDateFormat`, or a name such as

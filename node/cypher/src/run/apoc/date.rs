@@ -4,7 +4,7 @@ use kotoba_graph::value::Value;
 use kotoba_temporal::{DAY, SECOND};
 
 use super::failure;
-use crate::datum::Datum;
+use crate::datum::{Datum, Map};
 use crate::error::{Error, Result, quoted};
 use crate::function::{Arguments, NativeFunction};
 use crate::run::native::Group;
@@ -26,6 +26,7 @@ const FUNCTIONS: &[NativeFunction] = &[
         in_unit(i128::from(a.integer(0)) * nanoseconds_of(a.text(1))?, a.text(2))
     }),
     NativeFunction::strict("apoc.date.convertFormat", convert_format),
+    NativeFunction::seeing_nulls("apoc.date.fields", fields),
     NativeFunction::strict("apoc.date.format", |a| {
         let instant = i128::from(a.integer(0)) * nanoseconds_of(a.text(1))?;
         let text = pattern::format_instant(instant, &zone_named(a.text(3))?, or_default(a.text(2)));
@@ -68,6 +69,21 @@ fn convert_format(arguments: &Arguments) -> Result<Datum> {
     let converted =
         format(&parsed.moment(), arguments.text(2)).or_else(|_| format(&parsed.first_moment(), arguments.text(2)));
     Ok(converted?.into())
+}
+
+fn fields(arguments: &Arguments) -> Result<Datum> {
+    let Some(text) = arguments.get(0).as_str() else {
+        return Ok(Map::new().into());
+    };
+    let pattern = or_default(arguments.text(1));
+    let parsed = pattern::parse_strictly(text, pattern, Dialect::Apoc).map_err(as_failure)?;
+    let parsed = parsed.ok_or_else(|| misfit(text, pattern))?;
+    let names = ["years", "months", "days", "weekdays", "hours", "minutes", "seconds"];
+    let known = names.into_iter().zip(parsed.known_fields());
+    let mut fields = Map::from_iter(known.filter_map(|(name, value)| Some((name.to_owned(), Datum::Integer(value?)))));
+    let zone = parsed.first_moment().zone.and_then(|zone| zone.name);
+    fields.insert("zoneid".to_owned(), zone.as_deref().unwrap_or("UTC").into());
+    Ok(fields.into())
 }
 
 /// Reads the first argument, and returns its instant.

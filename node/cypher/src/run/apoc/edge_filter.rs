@@ -44,6 +44,11 @@ impl EdgeFilter {
         )
     }
 
+    /// Without types, the filter takes all.
+    pub fn of_types(direction: Direction, types: &[String]) -> Self {
+        EdgeFilter(vec![(direction, types.to_vec())])
+    }
+
     pub fn edges_of<'a>(&'a self, context: &'a Context, node: EntityId) -> Edges<'a> {
         let sweep = |(direction, types): &'a (Direction, Vec<String>)| {
             Sweep::new(context, EdgePattern::new(context, *direction, types), vec![node])

@@ -67,6 +67,11 @@ END
 // Returns nested maps for each node at which paths begin. In `config`, `nodes` and `rels` list the keys to keep for a
 // label or a type, or the keys to leave out, as in `['-age']`. Longer paths come first, unless `sortPaths` is false.
 
+// READ apoc.paths.toJsonTree(paths :: LIST<PATH>, lowerCaseRels = true :: BOOLEAN,
+//   config = {} :: MAP) :: (value :: MAP)
+// Works like `apoc.convert.toTree`, but follows each relationship once, from its start to its end. A node that appears
+// several times has its children only in the first place.
+
 // DEFAULT apoc.load.json(url :: STRING, path = '' :: STRING, config = {} :: MAP) :: (value :: MAP)
 // Returns a row for each object of a JSON file or of its outermost array. It reads only [the places that `LOAD CSV`
 // may read](../load-csv.md#allowing-files-and-urls). `path` is as in `apoc.convert.fromJsonList`, and `config`

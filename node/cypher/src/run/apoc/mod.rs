@@ -9,12 +9,17 @@ mod automation;
 mod coll;
 mod collation;
 mod create;
+mod cycles;
 mod cypher;
 mod date;
 mod dijkstra;
+mod document;
 mod edge_filter;
+mod exact;
 mod expander;
 mod export;
+mod graph;
+mod hashing;
 mod java_format;
 mod java_text;
 mod json;
@@ -26,6 +31,7 @@ mod map;
 mod meta;
 mod neighbors;
 mod node;
+mod number;
 mod options;
 mod path;
 mod periodic;
@@ -47,13 +53,17 @@ pub const GROUPS: &[Group] = &[
     create::GROUP,
     cypher::GROUP,
     date::GROUP,
+    exact::GROUP,
     export::GROUP,
+    graph::GROUP,
+    hashing::GROUP,
     json::GROUP,
     literal::GROUP,
     map::GROUP,
     meta::GROUP,
     neighbors::GROUP,
     node::GROUP,
+    number::GROUP,
     options::GROUP,
     path::GROUP,
     periodic::GROUP,

@@ -64,6 +64,11 @@ impl<'a> Config<'a> {
         Ok(self.of_kind(name, Kinds::MAP)?.as_entries())
     }
 
+    /// Returns null if the option is absent.
+    pub fn list(self, name: &str) -> Result<&'a Datum> {
+        self.of_kind(name, Kinds::LIST)
+    }
+
     fn of_kind(self, name: &str, wanted: Kinds) -> Result<&'a Datum> {
         let value = self.get(name).unwrap_or(&Datum::Null);
         if !value.kind().meets(wanted) {

@@ -53,3 +53,27 @@ CALL apoc.path.expandConfig(startNode, {
   filterStartNode: true, bfs: false
 }) YIELD path
 RETURN path
+
+// READ apoc.algo.aStar(startNode :: NODE, endNode :: NODE, relTypesAndDirections :: STRING,
+//   weightPropertyName :: STRING, latPropertyName :: STRING, lonPropertyName :: STRING) :: (path :: PATH,
+//   weight :: FLOAT)
+// Returns a path between two nodes by the A* search, which uses their latitudes and longitudes. The path has the
+// smallest sum of weights if no weight is less than the distance between its nodes in metres.
+
+// READ apoc.algo.aStarConfig(startNode :: NODE, endNode :: NODE, relTypesAndDirections :: STRING,
+//   config :: MAP) :: (path :: PATH, weight :: FLOAT)
+// Works like `apoc.algo.aStar`. `config` names the properties in `weight` (`distance`), `y` (`latitude`) and `x`
+// (`longitude`), or a point in `pointPropName`. `default` is the weight of a relationship that has none.
+
+// READ apoc.algo.cover(nodes :: ANY) :: (rel :: RELATIONSHIP)
+// Returns the relationships between some nodes, which are given as in `apoc.nodes.get`.
+CALL apoc.nodes.get(nodes) YIELD node
+WITH collect(DISTINCT node) AS members
+WITH members, apoc.map.fromPairs([member IN members | [elementId(member), true]]) AS isMember
+UNWIND members AS member
+MATCH (member)-[rel]->(other) WHERE isMember[elementId(other)]
+RETURN rel
+
+// READ apoc.nodes.cycles(nodes :: LIST<NODE>, config = {} :: MAP) :: (path :: PATH)
+// Returns one shortest cycle through each given node and each of its successors. It follows outgoing relationships.
+// `config` takes `relTypes`, and `maxDepth`, which limits the length of the way back from the successor.

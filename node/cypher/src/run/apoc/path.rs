@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use kotoba_graph::id::EntityId;
 
-use super::dijkstra::dijkstra;
+use super::cycles::cycles;
+use super::dijkstra::{a_star, a_star_with_config, dijkstra};
 use super::edge_filter::EdgeFilter;
 use super::expander::Expander;
 use super::failure;
@@ -25,7 +26,10 @@ pub const GROUP: Group = Group {
 const FUNCTIONS: &[NativeFunction] = &[NativeFunction::strict("apoc.path.create", create)];
 
 const PROCEDURES: &[(&str, NativeProcedure)] = &[
+    ("apoc.algo.aStar", |call| Box::pin(a_star(call))),
+    ("apoc.algo.aStarConfig", |call| Box::pin(a_star_with_config(call))),
     ("apoc.algo.dijkstra", |call| Box::pin(dijkstra(call))),
+    ("apoc.nodes.cycles", |call| Box::pin(cycles(call))),
     ("apoc.path.expandConfig", |call| Box::pin(paths(call, false))),
     ("apoc.path.spanningTree", |call| Box::pin(paths(call, true))),
     ("apoc.path.subgraphAll", |call| Box::pin(subgraph(call))),

@@ -113,6 +113,111 @@ CALL (node, output, withRelationships) {
 }
 RETURN id(node) AS input, output, null AS error
 
+// WRITE apoc.refactor.cloneSubgraph(nodes :: LIST<NODE>, rels = [] :: LIST<RELATIONSHIP>,
+//   config = {} :: MAP) :: (input :: INTEGER, output :: NODE, error :: STRING)
+// Copies nodes, and the given relationships between them, or all if none is given. In `config`, `skipProperties` lists
+// the properties to leave out. `standinNodes` lists pairs of a node that is not copied and the node that takes its place.
+WITH kotoba.names(kotoba.option(config, 'skipProperties', [])) AS skipped,
+  [pair IN kotoba.option(config, 'standinNodes', []) WHERE pair IS NOT NULL] AS standins
+WHERE size(nodes) > 0
+CALL apoc.util.validate(
+  any(pair IN standins WHERE NOT pair IS :: LIST<NODE NOT NULL> OR size(pair) <> 2),
+  'standinNodes must be a list of pairs of nodes'
+)
+WITH skipped, apoc.map.fromPairs([pair IN standins | [elementId(pair[0]), pair[1]]]) AS replacements,
+  CASE WHEN size(rels) > 0 THEN rels ELSE COLLECT { CALL apoc.algo.cover(nodes) YIELD rel RETURN rel } END AS originals
+CALL (nodes, skipped, replacements) {
+  UNWIND nodes AS node
+  WITH node WHERE node IS NOT NULL AND replacements[elementId(node)] IS NULL
+  CALL apoc.create.node(labels(node), apoc.map.removeKeys(node, skipped)) YIELD node AS copy
+  RETURN collect([node, copy]) AS copies
+}
+CALL (originals, skipped, replacements, copies) {
+  WITH apoc.map.merge(replacements, apoc.map.fromPairs([pair IN copies | [elementId(pair[0]), pair[1]]])) AS newNodes
+  UNWIND originals AS rel
+  WITH rel, newNodes WHERE rel IS NOT NULL
+  WITH rel, newNodes[elementId(startNode(rel))] AS source, newNodes[elementId(endNode(rel))] AS target
+  WHERE source IS NOT NULL AND target IS NOT NULL
+  CALL apoc.create.relationship(source, type(rel), apoc.map.removeKeys(rel, skipped), target) YIELD rel AS copy
+  FINISH
+}
+UNWIND copies AS pair
+RETURN id(pair[0]) AS input, pair[1] AS output, null AS error
+
+// WRITE apoc.refactor.cloneSubgraphFromPaths(paths :: LIST<PATH>, config = {} :: MAP) :: (input :: INTEGER,
+//   output :: NODE, error :: STRING)
+// Works like `apoc.refactor.cloneSubgraph`, for the nodes and relationships of some paths.
+CALL apoc.graph.from(paths, null, null) YIELD graph
+CALL apoc.refactor.cloneSubgraph(graph.nodes, graph.relationships, config) YIELD input, output, error
+RETURN input, output, error
+
+// WRITE apoc.refactor.collapseNode(nodes :: ANY, relType :: STRING) :: (input :: INTEGER, output :: RELATIONSHIP,
+//   error :: STRING)
+// Replaces each node that has one incoming and one outgoing relationship by a relationship with the properties of all
+// three. Any other node stays, and its row has an error.
+CALL apoc.nodes.get(nodes) YIELD node
+CALL (node, relType) {
+  WITH COLLECT { MATCH (node)<-[rel]-() RETURN rel LIMIT 2 } AS incoming,
+    COLLECT { MATCH (node)-[rel]->() RETURN rel LIMIT 2 } AS outgoing
+  WHERE size(incoming) = 1 AND size(outgoing) = 1 AND incoming <> outgoing
+  CALL apoc.create.relationship(
+    startNode(incoming[0]), relType,
+    apoc.map.mergeList([properties(outgoing[0]), properties(incoming[0]), properties(node)]), endNode(outgoing[0])
+  ) YIELD rel
+  DETACH DELETE node
+  RETURN head(collect(rel)) AS output
+}
+RETURN id(node) AS input, output,
+  CASE WHEN output IS NULL THEN 'the node must have exactly one incoming and one outgoing relationship' END AS error
+
+// WRITE apoc.refactor.deleteAndReconnect(path :: PATH, nodes :: LIST<NODE>,
+//   config = {} :: MAP) :: (nodes :: LIST<NODE>, relationships :: LIST<RELATIONSHIP>)
+// Deletes some nodes of a path, and returns the rest of it. If the path has a relationship into a deleted node and one
+// out of it, a new relationship joins their other ends. `relationshipSelectionStrategy` in `config` says whose type and
+// properties it gets: `incoming`, which is the default, `outgoing` or `merge`. `properties` is as in
+// `apoc.refactor.mergeRelationships`.
+WITH toLower(kotoba.option(config, 'relationshipSelectionStrategy', 'incoming')) AS strategy
+CALL apoc.util.validate(
+  NOT strategy IN ['incoming', 'outgoing', 'merge'], 'relationshipSelectionStrategy must be incoming, outgoing or merge'
+)
+WITH strategy WHERE path IS NOT NULL AND all(node IN nodes WHERE node IN nodes(path))
+WITH reduce(
+  links = [rel IN relationships(path) |
+    {rel: rel, source: startNode(rel), target: endNode(rel), type: type(rel), properties: properties(rel)}
+  ],
+  node IN nodes |
+  [link IN links WHERE link.source <> node AND link.target <> node] + [
+    pair IN [{
+      into: head([link IN links WHERE link.target = node AND link.source <> node]),
+      from: head([link IN links WHERE link.source = node AND link.target <> node])
+    }] WHERE pair.into IS NOT NULL AND pair.from IS NOT NULL | {
+      source: pair.into.source,
+      target: pair.from.target,
+      type: CASE strategy
+        WHEN 'incoming' THEN pair.into.type
+        WHEN 'outgoing' THEN pair.from.type
+        ELSE pair.into.type + '_' + pair.from.type
+      END,
+      properties: CASE strategy
+        WHEN 'incoming' THEN pair.into.properties
+        WHEN 'outgoing' THEN pair.from.properties
+        ELSE kotoba.mergeProperties(
+          pair.into.properties, pair.from.properties, coalesce(config.properties, 'combine'),
+          kotoba.option(config, 'singleElementAsArray', false)
+        )
+      END
+    }
+  ]
+) AS links, [node IN nodes(path) WHERE NOT node IN nodes] AS remaining
+FOREACH (node IN nodes | DETACH DELETE node)
+CALL (links) {
+  UNWIND links AS link
+  WITH link WHERE link.rel IS NULL
+  CALL apoc.create.relationship(link.source, link.type, link.properties, link.target) YIELD rel
+  RETURN collect(rel) AS created
+}
+RETURN remaining AS nodes, [link IN links WHERE link.rel IS NOT NULL | link.rel] + created AS relationships
+
 // WRITE apoc.refactor.extractNode(rels :: ANY, labels :: LIST<STRING>, outType :: STRING,
 //   inType :: STRING) :: (input :: INTEGER, output :: NODE, error :: STRING)
 // Replaces each relationship by a node with its properties, and by two relationships.
@@ -188,5 +293,21 @@ CALL apoc.periodic.iterate(
   END,
   'CALL apoc.refactor.setType(rel, $new) YIELD output FINISH',
   {params: {given: rels, old: oldType, new: newType}, batchSize: config.batchSize, retries: config.retries}
+) YIELD batches, total, timeTaken, committedOperations, failedOperations, failedBatches, retries, errorMessages, batch, operations
+RETURN batches, total, timeTaken, committedOperations, failedOperations, failedBatches, retries, errorMessages, batch, operations
+
+// WRITE apoc.refactor.rename.typeProperty(oldName :: STRING, newName :: STRING, rels = [] :: LIST<RELATIONSHIP>,
+//   config = {} :: MAP) :: (batches :: INTEGER, total :: INTEGER, timeTaken :: INTEGER, committedOperations :: INTEGER,
+//   failedOperations :: INTEGER, failedBatches :: INTEGER, retries :: INTEGER, errorMessages :: MAP, batch :: MAP,
+//   operations :: MAP)
+// Renames a property of the given relationships, or of all. It commits in batches, like `apoc.periodic.iterate`.
+CALL apoc.util.validate(rels IS NULL, 'the list must not be null: to rename everywhere, leave it out', [])
+CALL apoc.periodic.iterate(
+  CASE WHEN size(rels) > 0
+    THEN 'UNWIND $given AS rel WITH rel WHERE rel[$old] IS NOT NULL RETURN rel'
+    ELSE 'MATCH ()-[rel]->() WHERE rel[$old] IS NOT NULL RETURN rel'
+  END,
+  'WITH rel, rel[$old] AS value REMOVE rel[$old] SET rel[$new] = value',
+  {params: {given: rels, old: oldName, new: newName}, batchSize: config.batchSize, retries: config.retries}
 ) YIELD batches, total, timeTaken, committedOperations, failedOperations, failedBatches, retries, errorMessages, batch, operations
 RETURN batches, total, timeTaken, committedOperations, failedOperations, failedBatches, retries, errorMessages, batch, operations

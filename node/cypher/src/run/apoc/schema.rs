@@ -13,7 +13,10 @@ pub const GROUP: Group = Group {
     procedures: PROCEDURES,
 };
 
-const PROCEDURES: &[(&str, NativeProcedure)] = &[("apoc.schema.assert", |call| Box::pin(assert(call)))];
+const PROCEDURES: &[(&str, NativeProcedure)] = &[
+    ("apoc.schema.assert", |call| Box::pin(assert(call))),
+    ("kotoba.dropSchema", |call| Box::pin(drop_all(call))),
+];
 
 /// All commands run before the first row is given, so a LIMIT cannot leave some of them out.
 async fn assert(call: &Invocation<'_>) -> Result<()> {
@@ -36,12 +39,7 @@ async fn assert(call: &Invocation<'_>) -> Result<()> {
             rows.push(row(&rule.definition, "KEPT"));
             continue;
         }
-        run(Command::Drop {
-            name: Argument::Literal(rule.name.clone()),
-            is_constraint: rule.definition.kind.is_constraint(),
-            if_exists: true,
-        })
-        .await;
+        run(dropping(rule)).await;
         rows.push(row(&rule.definition, "DROPPED"));
     }
     for definition in missing {
@@ -55,6 +53,21 @@ async fn assert(call: &Invocation<'_>) -> Result<()> {
         .await;
     }
     call.give_all(rows).await
+}
+
+async fn drop_all(call: &Invocation<'_>) -> Result<()> {
+    for rule in call.context.schema.rules.iter().filter(|rule| rule.is_enforced()) {
+        call.context.ask(Request::Command(Box::new(dropping(rule)))).await;
+    }
+    Ok(())
+}
+
+fn dropping(rule: &Rule) -> Command {
+    Command::Drop {
+        name: Argument::Literal(rule.name.clone()),
+        is_constraint: rule.definition.kind.is_constraint(),
+        if_exists: true,
+    }
 }
 
 /// A call names no kind of index, and does not tell labels from types. So any index of the properties will do.

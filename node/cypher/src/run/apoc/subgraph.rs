@@ -66,7 +66,7 @@ pub struct Subgraph {
 }
 
 impl Subgraph {
-    fn new(context: &Context) -> Self {
+    pub fn new(context: &Context) -> Self {
         Subgraph {
             nodes: Vec::new(),
             relationships: Vec::new(),
@@ -119,7 +119,8 @@ impl Subgraph {
         Ok(())
     }
 
-    fn add(&mut self, value: &Datum) -> Result<()> {
+    /// Adds the nodes and relationships in a value, also inside lists, maps and paths.
+    pub fn add(&mut self, value: &Datum) -> Result<()> {
         let (list, id) = match value {
             Datum::Node(id) => (&mut self.nodes, *id),
             Datum::Edge(edge) => (&mut self.relationships, edge.id),

@@ -13,6 +13,15 @@ use super::zone::offset_in_simple;
 use crate::temporal::{Form, Moment, Zone};
 
 const MAX_OFFSET: i64 = 18 * 3_600;
+const PLAIN_FIELDS: [Field; 7] = [
+    Field::Year,
+    Field::Month,
+    Field::Day,
+    Field::Weekday,
+    Field::Hour,
+    Field::Minute,
+    Field::Second,
+];
 
 #[derive(Clone, Copy)]
 pub enum Field {
@@ -120,6 +129,8 @@ pub struct Parsed {
     first_time: i64,
     /// The text has fields of a time that do not determine one, such as `hh:mm` without `a`.
     has_partial_time: bool,
+    /// The values of [`PLAIN_FIELDS`] that the text has.
+    plain_fields: [Option<i64>; PLAIN_FIELDS.len()],
 }
 
 impl Fields {
@@ -161,6 +172,7 @@ impl Fields {
         }
         let offset = self.get(Field::Offset).map(|offset| offset as i32);
         let local_seconds = first_date * (DAY / SECOND) + first_time / SECOND;
+        let plain_fields = PLAIN_FIELDS.map(|field| self.get(field));
         let zone = match self.zone {
             // An offset decides the instant, even if the zone has another one.
             Some(zone) => Some(Zone {
@@ -184,6 +196,7 @@ impl Fields {
             first_date,
             first_time,
             has_partial_time: !has_time && clock.iter().chain(&halves).any(Option::is_some),
+            plain_fields,
         })
     }
 
@@ -302,6 +315,7 @@ impl Parsed {
             first_date: moment.date.unwrap_or(0),
             first_time: moment.time.unwrap_or(0),
             has_partial_time: false,
+            plain_fields: Default::default(),
             moment,
         }
     }
@@ -312,6 +326,19 @@ impl Parsed {
             zone: self.moment.zone.clone().filter(Zone::has_offset),
             ..self.moment.clone()
         }
+    }
+
+    /// Returns the year, month, day, weekday, hour, minute and second, as far as the text determines them.
+    pub fn known_fields(&self) -> [Option<i64>; PLAIN_FIELDS.len()] {
+        let mut fields = self.plain_fields;
+        if let Some(date) = self.moment.date {
+            let Civil { year, month, day } = Civil::of(date);
+            fields[..4].copy_from_slice(&[year, month, day, weekday(date)].map(Some));
+        }
+        if let Some(seconds) = self.moment.time.map(|time| time / SECOND) {
+            fields[4..].copy_from_slice(&[seconds / 3_600, seconds / 60 % 60, seconds % 60].map(Some));
+        }
+        fields
     }
 
     /// Returns the first moment that the text can mean.

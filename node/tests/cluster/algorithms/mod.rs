@@ -93,19 +93,24 @@ fn the_example_of_the_manual_gives_what_it_shows() {
 /// Every algorithm is called in each mode, on a graph without nodes, with one node, and with extreme weights.
 #[test]
 fn no_algorithm_fails_unexpectedly_on_an_unusual_graph() {
-    const OPTIONS: [(&str, &str); 14] = [
+    const OPTIONS: &[(&str, &str)] = &[
         ("gds.allShortestPaths.d", "sourceNode: $node"),
+        ("gds.bellmanFord.", "sourceNode: $node"),
         ("gds.bfs.", "sourceNode: $node"),
+        ("gds.conductance.", "communityProperty: 'k'"),
         ("gds.dfs.", "sourceNode: $node"),
         (
             "gds.fastRP.",
             "embeddingDimension: 2, propertyRatio: 1.0, featureProperties: ['vector']",
         ),
+        ("gds.influenceMaximization.", "seedSetSize: 2"),
+        ("gds.kSpanningTree.", "sourceNode: $node, k: 2"),
         ("gds.kmeans.", "nodeProperty: 'vector', computeSilhouette: true"),
         ("gds.knn.", "nodeProperties: ['vector', 'k']"),
         ("gds.louvain.", "seedProperty: 'k'"),
         ("gds.modularity.", "communityProperty: 'k'"),
         ("gds.node2vec.", "embeddingDimension: 2, walkLength: 4"),
+        ("gds.prizeSteinerTree.", "prizeProperty: 'prize'"),
         (
             "gds.scaleProperties.",
             "nodeProperties: ['vector', 'k'], scaler: 'stdscore'",
@@ -116,18 +121,21 @@ fn no_algorithm_fails_unexpectedly_on_an_unusual_graph() {
         ),
         ("gds.shortestPath.dijkstra.", "sourceNode: $node, targetNode: $node"),
         ("gds.shortestPath.yens.", "sourceNode: $node, targetNode: $node, k: 3"),
+        ("gds.sllpa.", "maxIterations: 3"),
         ("gds.spanningTree.", "sourceNode: $node"),
+        ("gds.steinerTree.", "sourceNode: $node, targetNodes: [$node]"),
     ];
     run(async {
         let cluster = cluster_of(Pace::default(), 1).await;
         let bolt = &mut Bolt::connect(cluster.bolt(1));
         let setup = [
-            "UNWIND range(0, 5) AS k CREATE (n {k: k, vector: [1.0, 0.0]}) WITH collect(n) AS nodes
+            "UNWIND range(0, 5) AS k CREATE (n {k: k, prize: 1.5 * k, vector: [1.0, 0.0]}) WITH collect(n) AS nodes
              UNWIND [[0, 0, 1.0], [0, 1, -2.0], [1, 2, 0.0], [2, 0, 0.0 / 0.0], [2, 3, 1.0 / 0.0], [3, 4, 1e308], [4, 3, 1e308]] AS row
              WITH nodes[row[0]] AS a, nodes[row[1]] AS b, row[2] AS weight CREATE (a)-[:R {weight: weight}]->(b)",
-            "CALL gds.graph.project('all', '*', {R: {orientation: 'UNDIRECTED', properties: 'weight'}}, {nodeProperties: ['k', 'vector']})",
+            "CALL gds.graph.project('all', '*', {R: {orientation: 'UNDIRECTED', properties: 'weight'}}, {nodeProperties: ['k', 'prize', 'vector']})",
             "CALL gds.graph.filter('one', 'all', 'n.k = 0', 'false')",
             "CALL gds.graph.filter('none', 'all', 'false', '*')",
+            "CALL gds.graph.project('directed', '*', {R: {properties: 'weight'}})",
         ];
         setup
             .iter()
@@ -138,10 +146,15 @@ fn no_algorithm_fails_unexpectedly_on_an_unusual_graph() {
         let names = Vec::from_iter(listed.split("; ").map(|name| name.trim_matches('\'')));
         assert!(names.len() > 200, "{listed}");
         for (number, name) in names.into_iter().enumerate() {
-            for graph in ["all", "one", "none"] {
+            let whole = if name.starts_with("gds.hits.") {
+                "directed"
+            } else {
+                "all"
+            };
+            for graph in [whole, "one", "none"] {
                 let own = OPTIONS.iter().filter(|(beginning, _)| name.starts_with(beginning));
                 let mut options = Vec::from_iter(own.map(|(_, options)| (*options).to_owned()));
-                options.extend((graph == "all").then(|| "relationshipWeightProperty: 'weight'".to_owned()));
+                options.extend((graph == whole).then(|| "relationshipWeightProperty: 'weight'".to_owned()));
                 // The errors say which options an algorithm lacks or does not know.
                 let outcome = loop {
                     let statement = format!("CALL {name}('{graph}', {{{}}})", options.join(", "));
@@ -159,12 +172,12 @@ fn no_algorithm_fails_unexpectedly_on_an_unusual_graph() {
                     let lacks_node = graph == "none" && failure.message.contains("do not exist in the in-memory graph");
                     assert!(lacks_node, "{name} on {graph}: {}", failure.message);
                 }
-                if name.ends_with(".mutate") && graph == "all" {
-                    let cleaning = format!("CALL gds.graph.relationships.drop('all', 'made{number}')");
-                    bolt.query(&cleaning);
-                } else if name.ends_with(".mutate") {
+                if name.ends_with(".mutate") {
                     bolt.query(&format!("CALL gds.graph.drop('{graph}')"));
-                    bolt.query(setup[if graph == "one" { 2 } else { 3 }]);
+                    let creation = setup
+                        .iter()
+                        .find(|statement| statement.contains(&format!("('{graph}'")));
+                    bolt.query(creation.unwrap());
                 }
             }
         }

@@ -126,7 +126,7 @@ fn large_rows_are_refused_before_they_are_built() {
         let small = Small::start().await;
         small.refuses("RETURN range(1, 2000000)", "memory").await;
         let [bolt, http, _] = small.ask_everywhere("RETURN range(1, 1000000)", 0).await;
-        assert!(bolt == "ok" && http.contains("more than 16 MiB"));
+        assert!(bolt == "ok" && http.contains("a row of the answer has more than"));
         small
             .refuses(
                 "WITH reduce(s = 'x', i IN range(1, 20) | s + s) AS s RETURN [i IN range(1, 60) | s]",

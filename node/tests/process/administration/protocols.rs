@@ -60,7 +60,7 @@ fn the_query_api_answers_in_the_preferred_format() {
                 .head
                 .contains("vnd.neo4j.query")
         );
-        assert_eq!(accepting("application/vnd.neo4j.query.v1.0+jsonl").status, 406);
+        assert_eq!(accepting("application/vnd.neo4j.query.v1.9+jsonl").status, 406);
     });
 }
 

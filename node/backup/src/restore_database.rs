@@ -150,7 +150,9 @@ impl Sender<'_> {
                 for change in batch.iter() {
                     let change = change.map_err(|error| Error::Refused(error.to_string()))?;
                     let commit_ts = position_of(change.commit_ts);
-                    if DatabaseId::of(change.key) == self.saved && commit_ts > self.position {
+                    // The target does not keep authors, and an earlier release would refuse them.
+                    let is_wanted = DatabaseId::of(change.key) == self.saved && !key::is_author(change.key);
+                    if is_wanted && commit_ts > self.position {
                         let key = &self.saved.plain(change.key);
                         RawChange {
                             commit_ts,

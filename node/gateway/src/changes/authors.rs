@@ -2,8 +2,9 @@
 
 use kotoba_graph::change::{Author, StoredAuthor};
 use kotoba_graph::schema::Schema;
-use kotoba_state::meta::{DatabasePhase, LEVEL_OF_AUTHORS};
+use kotoba_state::meta::{Catalogue, DatabasePhase, LEVEL_OF_AUTHORS};
 use kotoba_transaction::ReadError;
+use tokio::time::Instant;
 
 use crate::Gateway;
 use crate::failure::Failure;
@@ -18,6 +19,18 @@ impl Gateway {
             return None;
         }
         author().encode()
+    }
+
+    /// Waits until this member's catalogue shows that the cluster has been written. Returns false if that takes too long.
+    ///
+    /// A stream that started before the first write has no fence, so the first writers learn of it in this way.
+    pub(crate) async fn sees_first_write(&self) -> bool {
+        let is_known = |catalogue: &Catalogue| catalogue.level < LEVEL_OF_AUTHORS || catalogue.has_been_written();
+        is_known(&self.schemas.catalogue())
+            || self
+                .schemas
+                .wait_for(Instant::now() + self.request_timeout, is_known)
+                .await
     }
 
     /// Returns when no member can commit without having seen this member's catalogue, in which changes are enabled.
@@ -35,8 +48,9 @@ impl Gateway {
         let others = Vec::from_iter(ready.filter_map(|(number, _)| self.other_database(number).ok()));
         let mut versions = Vec::new();
         for gateway in others.iter().map(AsRef::as_ref).chain([self]) {
+            // Writers use the newest version that is fenced. A later one will do, so a repetition adds no further version.
             let raise_version = |schema: &mut Schema| {
-                schema.version += 1;
+                schema.version = schema.version.max(schema.fenced + 1);
                 schema.version
             };
             match gateway.schemas.change(raise_version).await {

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use kotoba_cluster::catalogue::timeline::milliseconds;
 use kotoba_graph::change::Position;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::meta::LEVEL_OF_AUTHORS;
+use kotoba_state::meta::{LEVEL_OF_AUTHORS, timeline};
 use kotoba_transaction::routing::call_everywhere;
 use kotoba_transaction::{ReadError, Reply, Request};
 use tokio::time::timeout;
@@ -31,8 +32,12 @@ impl Gateway {
         let stream = self.stream().await?;
         let retention = Duration::from_secs(stream.retention_s.into());
         let age = MAX_AGE.min(retention / RETENTION_PARTS);
-        let oldest = self.read_timeline(move |timeline, view| timeline.issued_before(view, age));
-        let oldest = oldest.await?.min(snapshot);
+        // A member that has just started would otherwise underestimate the age of the last mark. A fast clock does no harm here.
+        let oldest_ms = self.now_ms().await?.saturating_sub(milliseconds(age));
+        let mark = self
+            .read_timeline(move |_, view| timeline::as_of(view, oldest_ms))
+            .await?;
+        let oldest = mark.map_or(Timestamp(0), |mark| mark.at.min(snapshot));
         let current = self.last_change(snapshot).await?.max(oldest).max(stream.start);
         Ok(Position::after(current.0).to_text(&self.owner_of_positions()))
     }

@@ -11,8 +11,9 @@ use crate::value::{Properties, Value};
 const FORMAT: u8 = 1;
 /// The metadata of a transaction takes at most this much memory.
 const MAX_METADATA_BYTES: usize = 8 << 10;
-/// The key of the entry that counts the entries which were left out.
-const OMITTED: &str = "kotoba.omitted";
+/// The key of the entry that counts the entries which were left out. It lacks the prefix `kotoba.` of options, so that a consumer
+/// can give the metadata of a change to a transaction of its own.
+const OMITTED: &str = "_omitted";
 
 /// The author of a transaction. A name is empty if the client has not logged in.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -11,7 +11,7 @@ use kotoba_proto::cluster::ChangeCalls;
 use kotoba_state::ids::MemberId;
 
 use super::{HOUR_S, after, field, position, recording, text};
-use crate::databases::{run_in, wait_for_level};
+use crate::databases::{create, query_in, run_in, wait_for_level};
 
 const WRITERS: i64 = 12;
 
@@ -54,7 +54,7 @@ fn every_way_to_give_metadata_reaches_the_events_and_the_selectors() {
         assert_eq!(
             authors(bolt, &start, "[]"),
             "'auto', {tag: 1}; 'plain', {}; 'explicit', {tag: {nested: null}}; 'set', {app: 'shop', tag: 2}; \
-             'b1', {tag: 2}; 'b2', {tag: 2}; 'large', {kotoba.omitted: 1, tag: 3}"
+             'b1', {tag: 2}; 'b2', {tag: 2}; 'large', {_omitted: 1, tag: 3}"
         );
         for (selector, expected) in [
             ("txMetadata: {tag: 1.0}", "'auto', {tag: 1}"),
@@ -67,6 +67,22 @@ fn every_way_to_give_metadata_reaches_the_events_and_the_selectors() {
             let selectors = format!("[{{select: 'e', {selector}}}]");
             assert_eq!(authors(bolt, &start, &selectors), expected, "{selector}");
         }
+    });
+}
+
+#[test]
+fn a_statement_keeps_its_metadata_when_it_runs_again_in_the_replacement_of_its_database() {
+    simulate(async {
+        let cluster = recording(1).await;
+        create(&cluster, "shop").await;
+        let [mut writer, mut admin] = [(); 2].map(|()| Bolt::connect(cluster.bolt(1)));
+        let extra = map([("db", "shop".into()), ("tx_metadata", map([("tag", 1.into())]))]);
+        writer.ask(RUN, &["CREATE (:Item)".into(), map([]), extra]).unwrap();
+        run_in(&mut admin, "system", &["CREATE OR REPLACE DATABASE shop"]);
+        writer.ask(PULL, &[map([("n", (-1).into())])]).unwrap();
+        let recorded =
+            "CALL db.cdc.earliest() YIELD id CALL db.cdc.query(id) YIELD metadata RETURN metadata.txMetadata";
+        assert_eq!(query_in(&mut admin, "shop", recorded), "{tag: 1}");
     });
 }
 

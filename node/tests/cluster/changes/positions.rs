@@ -155,6 +155,17 @@ fn the_current_position_and_the_last_transaction_stand_still_without_changes_and
         let shown = bolt.query("SHOW DATABASE neo4j YIELD lastCommittedTxn");
         assert_eq!(shown, last.tx_id.to_string());
 
+        // The position moves on when it is old by the member's clock, although nothing is written.
+        let timeline = cluster.running(1).meta_client.timeline.clone();
+        until("a mark after the last change", || async {
+            let newest = timeline.read(|_, view| kotoba_state::meta::timeline::newest(view));
+            let is_later = newest.await.unwrap().is_some_and(|mark| mark.at.0 > last.tx_id as u64);
+            ensure(is_later, String::new)
+        })
+        .await;
+        cluster.clock(1).set_ahead_ms(10 * 60_000);
+        assert_ne!(position(bolt, "current"), current);
+
         // A consumer that follows the current position outlasts the retention, although nothing is changed.
         let mut from = current.clone();
         for minutes in [40, 80, 120] {

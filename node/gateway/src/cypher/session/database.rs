@@ -88,6 +88,7 @@ impl Session {
         };
         let number = self.statements - 1;
         self.gateway = self.default.replacement_of(&self.gateway).await.ok_or(failure)?;
+        self.metadata = self.activity()?.state().metadata.clone();
         self.reset();
         self.statements = number;
         let statement = Statement {

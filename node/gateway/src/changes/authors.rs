@@ -2,9 +2,8 @@
 
 use kotoba_graph::change::{Author, StoredAuthor};
 use kotoba_graph::schema::Schema;
-use kotoba_state::meta::{Catalogue, DatabasePhase, LEVEL_OF_AUTHORS};
+use kotoba_state::meta::{DatabasePhase, LEVEL_OF_AUTHORS};
 use kotoba_transaction::ReadError;
-use tokio::time::Instant;
 
 use crate::Gateway;
 use crate::failure::Failure;
@@ -19,18 +18,6 @@ impl Gateway {
             return None;
         }
         author().encode()
-    }
-
-    /// Waits until this member's catalogue shows that the cluster has been written. Returns false if that takes too long.
-    ///
-    /// A stream that started before the first write has no fence, so the first writers learn of it in this way.
-    pub(crate) async fn sees_first_write(&self) -> bool {
-        let is_known = |catalogue: &Catalogue| catalogue.level < LEVEL_OF_AUTHORS || catalogue.has_been_written();
-        is_known(&self.schemas.catalogue())
-            || self
-                .schemas
-                .wait_for(Instant::now() + self.request_timeout, is_known)
-                .await
     }
 
     /// Returns when no member can commit without having seen this member's catalogue, in which changes are enabled.

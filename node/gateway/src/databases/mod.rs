@@ -165,13 +165,7 @@ impl Gateway {
                 .get(number)
                 .map_or(0, |row| row.first_sequence),
         };
-        let taken = self.sequences.take_from(least, count).await?;
-        if count > 0 && !self.sees_first_write().await {
-            return Err(SequenceError::Refused(
-                "this member's copy of the catalogue lags".to_owned(),
-            ));
-        }
-        Ok(taken)
+        self.sequences.take_from(least, count).await
     }
 
     /// Brings this member's catalogue up to date, by a command that changes nothing.

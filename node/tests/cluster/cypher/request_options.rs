@@ -37,7 +37,7 @@ fn only_an_implicit_transaction_runs_batches_and_a_rollback_keeps_them() {
         let cluster = Cluster::of(1).await;
         let http = cluster.host(1).addresses.http;
         assert_eq!(post(http, "/tx", json!({"statement": BATCHES})).status, 400);
-        let path = begin(http, json!({"statement": BATCHES, "txType": "IMPLICIT"}));
+        let path = begin(http, json!({"statement": BATCHES, "txType": "implicit"}));
         post(http, &path, json!({"statement": "CREATE (:Lost)"}));
         assert_eq!(first_value(http, &path, json!({"statement": COUNT})), 3);
         send(http, &format!("DELETE /db/neo4j/query/v2{path}"), "", "");
@@ -107,7 +107,7 @@ fn an_option_of_the_http_apis_that_cannot_take_effect_is_refused() {
             assert!(answer.status == 400 && text.contains(words), "{words}: {text}");
         };
         for (body, words) in [
-            (json!({"txType": "implicit"}), "IMPLICIT or EXPLICIT"),
+            (json!({"txType": "nested"}), "IMPLICIT or EXPLICIT"),
             (json!({"txType": "EXPLICIT"}), "begin a transaction first"),
             (json!({"txMetadata": 1}), "expected a map"),
             (json!({"txMetadata": {"kotoba.asof": 1}}), "unknown option"),

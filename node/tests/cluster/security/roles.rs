@@ -425,3 +425,21 @@ fn a_projection_belongs_to_its_user_and_only_writing_it_back_needs_the_right_to_
         assert_eq!([analyst, author].map(|user| query_in(user, "shop", list)), ["", "'g'"]);
     });
 }
+
+#[test]
+fn a_user_who_may_not_drop_the_schema_truncates_nothing_with_it() {
+    run(async {
+        let (secured, mut admin) = tenants().await;
+        add_user(&mut admin, "editing", &[ACCESS, MATCH, WRITE]);
+        let count = "MATCH (n) RETURN count(n)";
+        let before = query_in(&mut admin, "shop", count);
+        let truncate = "CALL apoc.periodic.truncate({dropSchema: true})";
+        assert_eq!(
+            query_in(&mut log_in(&secured, "editing"), "shop", truncate),
+            "Forbidden"
+        );
+        assert_eq!(query_in(&mut admin, "shop", count), before);
+        assert_eq!(query_in(&mut admin, "shop", truncate), "");
+        assert_eq!(query_in(&mut admin, "shop", count), "0");
+    });
+}

@@ -14,14 +14,16 @@
 // Runs and commits a statement again and again, until it returns 0 or fails. The statement must have a `LIMIT`.
 
 // SCHEMA apoc.periodic.truncate(config = {} :: MAP)
-// Deletes all relationships and nodes in batches. With `dropSchema: true` in `config`, it then drops all indexes and
+// Deletes all relationships and nodes in batches. With `dropSchema: true` in `config`, it first drops all indexes and
 // constraints. The other options are those of `apoc.periodic.iterate`.
-WITH kotoba.option(config, 'dropSchema', false) AS dropsSchema
+CALL (config) {
+  // A user who may not drop the schema is refused before any data is deleted.
+  WITH config WHERE kotoba.option(config, 'dropSchema', false)
+  CALL kotoba.dropSchema()
+}
 CALL apoc.periodic.iterate('MATCH ()-[rel]->() RETURN rel', 'DELETE rel', config) YIELD total
 CALL apoc.periodic.iterate('MATCH (node) RETURN node', 'DETACH DELETE node', config) YIELD errorMessages
 CALL apoc.util.validate(errorMessages <> {}, 'some nodes could not be deleted: %s', [head(keys(errorMessages))])
-WITH dropsSchema WHERE dropsSchema
-CALL kotoba.dropSchema()
 
 // SCHEMA kotoba.dropSchema()
 // Drops all indexes and constraints of the database.

@@ -24,7 +24,7 @@ pub async fn kill(call: &Invocation<'_>) -> Result<()> {
     let is_bounded = |ids: &&[Datum]| ids.len() <= MAX_IDS && argument.size() <= MAX_IDS * MAX_ID_BYTES;
     let ids = argument.as_list().filter(is_bounded).ok_or_else(invalid)?;
     let ids: Option<Vec<String>> = ids.iter().map(|id| id.as_str().map(str::to_owned)).collect();
-    let ids = ids.ok_or_else(invalid)?;
+    let ids = ids.ok_or_else(|| call.failure("an id must be a string that dbms.listConnections shows"))?;
     if ids.is_empty() {
         return Ok(());
     }

@@ -170,8 +170,8 @@ pub fn timeout_of(milliseconds: i64) -> Option<Duration> {
 pub fn is_implicit(key: &str, name: Option<&str>) -> Result<Option<bool>, Failure> {
     match name {
         None => Ok(None),
-        Some("IMPLICIT") => Ok(Some(true)),
-        Some("EXPLICIT") => Ok(Some(false)),
+        Some(name) if name.eq_ignore_ascii_case("IMPLICIT") => Ok(Some(true)),
+        Some(name) if name.eq_ignore_ascii_case("EXPLICIT") => Ok(Some(false)),
         Some(_) => Err(invalid(format!("{key} must be IMPLICIT or EXPLICIT"))),
     }
 }

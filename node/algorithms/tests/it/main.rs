@@ -4,8 +4,8 @@
 #![allow(clippy::unwrap_used)]
 
 mod divisions;
-mod influence;
 mod graphs;
+mod influence;
 mod oracle;
 mod paths;
 mod promises;

@@ -27,7 +27,10 @@ RETURN 1 AS a, 2 AS b UNION RETURN 3 AS b, 4 AS a
 RETURN 1 AS a UNION RETURN 1 AS b
 
 // Labels are sorted by name.
-CREATE (n:Zeta:Alpha) RETURN labels(n)[0] AS first
+// Neo4j returns stored labels in the order in which their names were first used. Before the commit, their order is arbitrary.
+CREATE (:Zeta)
+CREATE (:Zeta:Alpha)
+MATCH (n:Alpha) RETURN labels(n)[0] AS first
 
 // A condition that can fail is tested only after the whole pattern has matched.
 CREATE (:V {v: 1})-[:L]->()

@@ -19,7 +19,7 @@ pub struct BellmanFord {
 }
 
 pub struct Routes {
-    /// It reaches no node if there is a negative cycle.
+    /// The tree of shortest paths. It reaches no node if there is a negative cycle.
     pub tree: PathTree,
     /// The least node of each negative cycle. No two of these cycles share a node.
     cycles: Vec<Node>,

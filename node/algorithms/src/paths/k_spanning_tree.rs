@@ -11,7 +11,7 @@ use crate::{Algorithm, Cancelled, Job, Node};
 
 pub struct KSpanningTree {
     pub spanning: SpanningTree,
-    /// It is at least 1. If the component of the source has fewer nodes, the tree has all of them.
+    /// The number of nodes in the tree, which is at least 1. If the source's component is smaller, the tree has all its nodes.
     pub k: usize,
 }
 

@@ -16,7 +16,7 @@ const ORIGIN_OF_CYPHER_25: &str = "Neo4j 2026.08";
 /// A function or procedure of the recording.
 pub struct Listed {
     pub name: &'static str,
-    /// This is `Neo4j`, `APOC` or `GDS`.
+    /// The product that lists the entry: `Neo4j`, `APOC` or `GDS`.
     pub product: &'static str,
     deprecation: Option<Deprecation>,
 }

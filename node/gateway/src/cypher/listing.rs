@@ -83,7 +83,7 @@ impl Gateway {
         message::decode(&answer.ok()?.ok()?.into_inner().rows).ok()
     }
 
-    /// Terminates the transactions that were begun over a connection. If a user is named, those of others go on.
+    /// Terminates the transactions that were begun over a connection. If a user is named, only that user's are terminated.
     pub fn terminate_transactions_of(&self, client: Client, user: Option<&str>) {
         for activity in self.activities.all().values() {
             if activity.client.connection == client.connection && user.is_none_or(|user| activity.user == user) {

@@ -109,7 +109,7 @@ impl Naming {
         })
     }
 
-    /// This is for an algorithm that has neither seeds nor the option `consecutiveIds`.
+    /// Reads the options of an algorithm that has neither seeds nor the option `consecutiveIds`.
     fn read_least_size(run: &mut Run, words: Words) -> Outcome<Self> {
         let option = words
             .least_size

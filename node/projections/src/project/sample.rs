@@ -26,7 +26,7 @@ struct Request {
     parts: Vec<Adjacency>,
     starts: Vec<Node>,
     is_stratified: bool,
-    /// It lacks the start nodes and the strata.
+    /// The options of the sampling, without the start nodes and the strata.
     sampling: Sampling<'static>,
     configuration: Fields,
 }

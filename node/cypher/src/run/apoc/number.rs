@@ -43,7 +43,7 @@ struct Form {
     affixes: Affixes,
     has_groups: bool,
     has_point: bool,
-    /// This is 100 for a percentage, and 1,000 for per mille.
+    /// The divisor of the parsed number: 100 for a percentage, and 1,000 for per mille.
     divisor: Option<i64>,
 }
 

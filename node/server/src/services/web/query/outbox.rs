@@ -43,7 +43,7 @@ pub struct Outbox {
     pub client: Client,
     delivery: Delivery,
     connection: Arc<ConnectionHandle>,
-    /// This is cancelled when the connection has dropped the body of the response.
+    /// A token that is cancelled when the connection has dropped the body of the response.
     abandoned: CancellationToken,
     text: Vec<u8>,
     /// The text must not grow beyond this length while a value is appended.

@@ -46,10 +46,7 @@ const ARROWS: [(&str, &[&str]); 32] = [
     ("wire", &["graph", "proto"]),
     ("raft", &["cache", "proto", "state", "tls"]),
     ("transaction", &["cache", "graph", "search", "state"]),
-    (
-        "cluster",
-        &["cache", "graph", "proto", "raft", "state", "tls", "transaction"],
-    ),
+    ("cluster", &["graph", "proto", "raft", "state", "tls", "transaction"]),
     (
         "gateway",
         &[

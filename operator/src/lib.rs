@@ -3,7 +3,7 @@
 //! It decides pods; the database decides partitions. With the operator gone, the database works as before.
 //!
 //! One pass over a cluster is six steps, each a folder here:
-//! `observe` (reads) → `validate` (pure) → `plan` (pure) → `build` (pure) → `apply` (writes) → `status` (pure).
+//! `validate` (pure) → `observe` (reads) → `plan` (pure) → `build` (pure) → `apply` (writes) → `status` (pure).
 //!
 //! Invariant: `validate`, `plan`, `build` and `status` hold no client; only `observe` and `apply` talk.
 //! Invariant: a member is removed, a slot given up and a disk deleted only when the database has proved that nothing is

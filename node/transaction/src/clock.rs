@@ -1,9 +1,8 @@
 //! The clock on the wall, which jumps: forward by hours when it is set, backward, or as another member's never did.
 //!
-//! It is for people: when something happened. What is decided by time goes by clocks that only run on (`Instant`): leases,
-//! time-outs, silence, retention, and the lives of transactions (`transaction/participant/liveness.rs`). The one decision
-//! that needs a time which outlives a leader, that a member has failed for long, goes by the median of the
-//! clocks of all members that answer (`catalogue/driver/observe.rs`).
+//! It tells people when something happened, and drives jobs, expiry and the timeline. Leases, timeouts, retention and the lives of
+//! transactions use monotonic clocks (`Instant`) instead. The decision that a member has failed for long must outlive a leader, so it
+//! uses the median of the clocks of all members that answer.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 

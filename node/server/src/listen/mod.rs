@@ -6,7 +6,7 @@
 //! | one more | is told so and closed | replaces the longest idle one that is no member's | replaces the longest idle one |
 //! | first bytes of a connection | the preface of HTTP/2 within 30 s | as clients | a byte in 30 s, the head in 30 s |
 //! | idle connections | a ping each 10 s, answered within 10 s | as clients | the next head within 30 s, closed after 10 min |
-//! | header list, decoded | 16 KiB | 16 KiB | 16 KiB, 64 headers |
+//! | header list, decoded | 40 KiB | 40 KiB | 48 KiB, 64 headers |
 //! | message | 16 MiB in and out | 16 MiB; frames of Raft less | 16 MiB for the Query API; else no body is read |
 //! | frame | 16 KiB | 16 KiB | - |
 //! | calls at once on a connection | 1,024 | 1,024 | 1 |

@@ -98,6 +98,13 @@ pub enum RoleCommand {
         databases: Option<Vec<Argument>>,
         roles: Vec<Argument>,
     },
+    /// A grant, denial or revocation of `IMPERSONATE`.
+    Impersonation {
+        verb: PrivilegeVerb,
+        /// The users who may be impersonated, or none for all users.
+        users: Option<Vec<Argument>>,
+        roles: Vec<Argument>,
+    },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

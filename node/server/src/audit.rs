@@ -39,7 +39,7 @@ pub enum Event {
 pub struct Entry<'a> {
     pub audit: Event,
     pub user: &'a str,
-    /// The admin who acts as that user.
+    /// The user who has logged in, if that user impersonates the other.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub impersonated_by: Option<&'a str>,
     pub by: &'static str,

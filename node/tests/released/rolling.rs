@@ -134,8 +134,12 @@ fn members_of_level_3_are_rolled_to_this_build_and_back_and_finished_with_databa
                     OPTIONS {indexConfig: {`fulltext.analyzer`: 'thai'}}";
         let refusal = cluster.rows(thai).await.unwrap_err();
         assert!(refusal.contains("the analyzer thai cannot be used until"), "{refusal}");
+        let impersonation = format!("GRANT IMPERSONATE ({CLERK}) ON DBMS TO {denied}");
+        let refusal = cluster.rows(&impersonation).await.unwrap_err();
+        assert!(refusal.contains("IMPERSONATE cannot be used until"), "{refusal}");
         finish_with_large_values(&cluster).await;
         cluster.rows(thai).await.unwrap();
+        cluster.rows(&impersonation).await.unwrap();
         let written = clients.end().await;
         written.assert_stored(&cluster.client_as(clerk)).await;
         assert_indexed(&cluster, shop::DATABASE, &written).await;

@@ -34,8 +34,8 @@ pub struct Activity {
     /// This is empty if the client has not logged in.
     pub user: String,
     pub is_admin: bool,
-    /// The admin who acts as that user.
-    impersonated_by: Option<String>,
+    /// The user who has logged in, if that user impersonates the other.
+    pub impersonated_by: Option<String>,
     /// This is set if the database runs the transaction by itself.
     pub duty: Option<Duty>,
     pub began: Instant,

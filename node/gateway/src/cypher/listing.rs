@@ -83,10 +83,12 @@ impl Gateway {
         message::decode(&answer.ok()?.ok()?.into_inner().rows).ok()
     }
 
-    /// Terminates the transactions that were begun over a connection. If a user is named, only that user's are terminated.
+    /// Terminates the transactions that were begun over a connection. If a user is named, only those that were begun with that
+    /// user's login are terminated.
     pub fn terminate_transactions_of(&self, client: Client, user: Option<&str>) {
         for activity in self.activities.all().values() {
-            if activity.client.connection == client.connection && user.is_none_or(|user| activity.user == user) {
+            let authenticated = activity.impersonated_by.as_ref().unwrap_or(&activity.user);
+            if activity.client.connection == client.connection && user.is_none_or(|user| authenticated == user) {
                 let message = "the transaction was ended, because its connection was killed";
                 activity.terminate(Failure::new(code::TERMINATED, message));
             }

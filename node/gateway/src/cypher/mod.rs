@@ -59,7 +59,7 @@ pub trait Rights: Send + Sync {
     /// Returns none if the client has not logged in.
     fn user(&self) -> Option<User>;
 
-    /// Returns the name of the admin who acts as that user.
+    /// Returns the name of the user who has logged in, if that user impersonates the other.
     fn impersonated_by(&self) -> Option<&str>;
 
     fn is_admin(&self) -> bool;

@@ -34,7 +34,7 @@ impl Caller {
         match action {
             AuditedAction::Read => audited >= Audited::All,
             AuditedAction::Write | AuditedAction::End => audited >= Audited::Writes,
-            AuditedAction::Begin => self.impersonated_by.is_some() && logs_privileged(),
+            AuditedAction::Begin => self.impersonator.is_some() && logs_privileged(),
             AuditedAction::SchemaChange | AuditedAction::Export | AuditedAction::Load | AuditedAction::Termination => {
                 logs_privileged()
             }
@@ -82,7 +82,7 @@ impl Caller {
         Entry {
             audit,
             user: self.name(),
-            impersonated_by: self.impersonated_by.as_deref(),
+            impersonated_by: self.impersonated_by(),
             by,
             from: self.connection.remote,
             call,

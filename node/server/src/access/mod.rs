@@ -3,6 +3,7 @@
 //! Nothing is judged while a log is applied: replicas would know different users, and diverge (etcd #11651).
 
 mod audit;
+mod impersonation;
 mod key_requests;
 mod login;
 mod passwords;
@@ -19,13 +20,14 @@ use kotoba_gateway::admission::Budget;
 use kotoba_state::meta::{Access, Actions, Catalogue, ClientTls, PasswordHash, Role};
 use kotoba_tls::Identity;
 
+use self::impersonation::Impersonator;
 use self::key_requests::KeyRequests;
 pub use self::login::Login;
 use self::passwords::{Passwords, Verdict};
 pub use self::passwords::{as_meant, is_own_hash};
 pub use self::privileges::{databases_of_user, roles_that_read};
 pub use self::signatures::{read_fetched_key_set, read_key_set};
-use self::table::{BOOTSTRAP, Call, IMPERSONATION, Need};
+use self::table::{BOOTSTRAP, Call, Need};
 use self::tokens::{Bearer, Token, TokenFault};
 use crate::audit::{ANONYMOUS, Event};
 use crate::listen::ConnectionHandle;
@@ -39,7 +41,7 @@ const BACKUP_JOB: &str = "(backup)";
 const CLOSE_REFUSED_AFTER: Duration = Duration::from_secs(1);
 const HOW_TO_LOG_IN: &str = "give a user and a password (--user and KOTOBA_PASSWORD), or a certificate (--cert, --key)";
 
-/// Only an admin is told whether a user exists.
+/// The reason for which a caller is refused. Only a caller who may manage or impersonate a user is told whether that user exists.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Refusal {
     #[error("this cluster needs a login: {HOW_TO_LOG_IN}")]
@@ -98,6 +100,12 @@ pub enum Refusal {
     NoMember,
     #[error("the user to impersonate does not exist: `kotoba user list` shows the users")]
     NobodyToImpersonate,
+    #[error("{0} may not impersonate this user: an admin allows that with GRANT IMPERSONATE")]
+    Impersonation(String),
+    #[error("the user to impersonate is suspended: an admin ends that with ALTER USER ... SET STATUS ACTIVE")]
+    ImpersonationOfSuspendedUser,
+    #[error("this needs the role admin, which impersonation does not give: log in as an admin")]
+    AdminByImpersonation,
     /// It cannot know yet what its cluster allows.
     #[error("this member is starting")]
     Starting,
@@ -120,8 +128,7 @@ pub struct Caller {
     /// What the token of the login says, if it has one.
     bearer: Option<Arc<Bearer>>,
     principal: Principal,
-    /// The name of the admin who acts as the principal.
-    impersonated_by: Option<String>,
+    impersonator: Option<Impersonator>,
     /// The database that the lines of the audit log name.
     database: Option<Arc<str>>,
     /// The catalogue by which it was judged.
@@ -217,7 +224,7 @@ impl Authorizer {
             login,
             bearer: None,
             principal: Principal::Anonymous,
-            impersonated_by: None,
+            impersonator: None,
             database: None,
             judged_by: catalogue.as_ref().map(Arc::downgrade).unwrap_or_default(),
             anonymous: access
@@ -373,27 +380,6 @@ impl Caller {
         }
     }
 
-    /// Returns a caller with the rights of the named user instead of its own. Only an admin may name one.
-    pub fn impersonating(mut self, name: Option<&str>) -> Result<Self, Refusal> {
-        let Some(name) = name else {
-            return Ok(self);
-        };
-        // The operator has the rights of an admin, but not for the graph.
-        self.require(IMPERSONATION)?;
-        self.require(table::STATEMENT)?;
-        let catalogue = self.authorizer.catalogue().ok_or(Refusal::Starting)?;
-        let user = catalogue.access.users.get(name);
-        let role = user
-            .ok_or_else(|| self.refuse(IMPERSONATION, Refusal::NobodyToImpersonate))?
-            .role;
-        self.impersonated_by = Some(self.name().to_owned());
-        self.principal = Principal::User {
-            name: name.to_owned(),
-            role,
-        };
-        Ok(self)
-    }
-
     /// Checks a call that is under way against the users of now. Only a refusal is written to the audit log.
     pub async fn confirm(&self, call: Call) -> Result<(), Refusal> {
         self.current(call).await?.require(call)
@@ -417,7 +403,7 @@ impl Caller {
                 .identify(self.connection.clone(), self.login.clone(), call),
         )
         .await?;
-        let impersonated = self.impersonated_by.as_ref().map(|_| self.name());
+        let impersonated = self.impersonated_by().map(|_| self.name());
         caller.impersonating(impersonated).map(Cow::Owned)
     }
 
@@ -425,6 +411,7 @@ impl Caller {
     pub fn require(&self, call: Call) -> Result<(), Refusal> {
         if !self.may(call.need) {
             let refusal = match &self.principal {
+                _ if self.is_withheld(call.need) => Refusal::AdminByImpersonation,
                 Principal::Anonymous if self.anonymous == Role::None => Refusal::NoLogin,
                 Principal::Subject(bearer) if self.lacks_mapped_group(bearer) => {
                     let missing = bearer.missing_groups_claim.clone();
@@ -486,11 +473,14 @@ impl Caller {
 
     /// In a cluster without logins, impersonation would otherwise drop no rights.
     fn has_anonymous_rights(&self) -> bool {
-        self.impersonated_by.is_none() || self.anonymous != Role::Admin
+        self.impersonator.is_none() || self.anonymous != Role::Admin
     }
 
     /// A user with granted roles passes this for reads and writes. [`Caller::require_in`] then decides for each database.
     pub fn may(&self, need: Need) -> bool {
+        if self.is_withheld(need) {
+            return false;
+        }
         (self.has_anonymous_rights() && need.is_met_by(self.anonymous))
             || match &self.principal {
                 Principal::Anonymous => false,

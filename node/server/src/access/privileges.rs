@@ -15,8 +15,14 @@ use super::{BACKUP_JOB, Caller, Principal, Refusal};
 impl Caller {
     /// Adds up all roles of the caller, and the anonymous role. A denial in any of them wins.
     pub fn actions_in(&self, database: &str) -> Actions {
+        let privileges = self.privileges_in(database);
+        privileges.granted.without(privileges.denied)
+    }
+
+    /// Returns what the roles of the caller and the anonymous role say about a database or about the scope of a user.
+    pub(super) fn privileges_in(&self, database: &str) -> Privileges {
         let Some(catalogue) = self.authorizer.catalogue() else {
-            return Actions::NONE;
+            return Privileges::default();
         };
         let access = &catalogue.access;
         let (own, of_roles) = match &self.principal {
@@ -41,7 +47,10 @@ impl Caller {
         } else {
             Role::None
         };
-        (own.actions_in(database) | anonymous.actions_in(database) | of_roles.granted).without(of_roles.denied)
+        Privileges {
+            granted: own.actions_in(database) | anonymous.actions_in(database) | of_roles.granted,
+            denied: of_roles.denied,
+        }
     }
 
     /// Writes only a refusal to the audit log.
@@ -75,7 +84,8 @@ impl Caller {
     pub fn require_all_databases(&self) -> Result<(), Refusal> {
         let catalogue = self.authorizer.catalogue().ok_or(Refusal::Starting)?;
         let of_roles = catalogue.access.roles.roles.values().flatten();
-        let denied = of_roles.filter(|(_, privileges)| privileges.denied != Actions::NONE);
+        let denied =
+            of_roles.filter(|(_, privileges)| privileges.denied.without(Actions::IMPERSONATE) != Actions::NONE);
         let mut names = names_of_databases(&catalogue).chain(denied.map(|(name, _)| name.as_str()));
         names.try_for_each(|name| self.require_in(name, Actions::READING))
     }
@@ -184,11 +194,6 @@ impl Caller {
             Principal::User { .. } | Principal::Subject(_) => Some(self.name()),
             Principal::Anonymous | Principal::Member | Principal::Operator | Principal::Issuer(_) => None,
         }
-    }
-
-    /// Returns the name of the admin who acts as that user.
-    pub fn impersonated_by(&self) -> Option<&str> {
-        self.impersonated_by.as_deref()
     }
 }
 

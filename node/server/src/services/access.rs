@@ -11,8 +11,8 @@ use kotoba_proto::v1::{
     SetUserRequest, SetUserResponse,
 };
 use kotoba_state::meta::{
-    AccessChange, Actions, ClientTls, Command, LEVEL_OF_ACCESS, LEVEL_OF_DATABASES, LEVEL_OF_IMPORTED_USERS, MAX_USERS,
-    PasswordHash, Role, RoleChange, Roles, User, check_user_name,
+    AccessChange, Actions, ClientTls, Command, LEVEL_OF_ACCESS, LEVEL_OF_DATABASES, LEVEL_OF_IMPERSONATION,
+    LEVEL_OF_IMPORTED_USERS, MAX_USERS, PasswordHash, Role, RoleChange, Roles, User, check_user_name,
 };
 use tonic::codegen::http::Extensions;
 use tonic::{Request, Response, Status};
@@ -171,11 +171,16 @@ impl ClientEndpoint {
             return Ok(None);
         }
         let catalogue = super::backup::newest_catalogue(&*self.member()?).await?;
-        if catalogue.level < LEVEL_OF_DATABASES {
+        let mut roles = Roles::decode(encoded).map_err(|error| status(Kind::Invalid, error.to_string()))?;
+        let needed_level = if roles.mention_impersonation() {
+            LEVEL_OF_IMPERSONATION
+        } else {
+            LEVEL_OF_DATABASES
+        };
+        if catalogue.level < needed_level {
             let message = "roles can be restored only after the upgrade is finished: see `kotoba upgrade status`";
             return Err(status(Kind::Transient, message));
         }
-        let mut roles = Roles::decode(encoded).map_err(|error| status(Kind::Invalid, error.to_string()))?;
         roles
             .profiles
             .retain(|user, _| !catalogue.access.users.contains_key(user));

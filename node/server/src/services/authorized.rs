@@ -139,6 +139,9 @@ pub fn refusal_status(process: &Process, refusal: &Refusal) -> Status {
         Refusal::Role { .. }
         | Refusal::Privilege { .. }
         | Refusal::NobodyToImpersonate
+        | Refusal::Impersonation(_)
+        | Refusal::ImpersonationOfSuspendedUser
+        | Refusal::AdminByImpersonation
         | Refusal::NoMember
         | Refusal::NoDatabase(_)
         | Refusal::NoGroups(_)
@@ -178,6 +181,9 @@ pub fn refusal_failure(process: &Process, refusal: &Refusal) -> Failure {
         Refusal::Role { .. }
         | Refusal::Privilege { .. }
         | Refusal::NobodyToImpersonate
+        | Refusal::Impersonation(_)
+        | Refusal::ImpersonationOfSuspendedUser
+        | Refusal::AdminByImpersonation
         | Refusal::NoMember
         | Refusal::NoDatabase(_)
         | Refusal::NoGroups(_)

@@ -129,7 +129,7 @@ impl Access {
             } => self.set_user(name, *role, password.as_ref(), source)?,
             AccessChange::RemoveUser { name } => {
                 self.users.remove(name);
-                self.roles.profiles.remove(name);
+                self.roles.forget_user(name);
                 self.unbind_user(name);
             }
             AccessChange::Role(change) => self.change_roles(change)?,

@@ -6,7 +6,7 @@
 //! | 1 | the commands `RaiseLevel` and `SetSchema` with their rows; keys of indexes; cursors with a checksum; holds and restores; users |
 //! | 2 | the commands `AnnounceAddresses`, `SetScale`, `InitializeScale`, `Plan`, `SetRegions`, `SetZone` and `JoinAsReadReplica`, with their rows; the change `AddUsers`; advisory locks; the command `Stage`; the call `RunFragment`; the timeline, change rows, and the commands for streams, followers and read-only clusters; splits |
 //! | 3 | vote requests that name the leader of a transfer; the history of the schema, and batches that say so; latched keys beside a read index; read indexes beside timestamps; the commands `Batch` and `GatherLeaders`, with its row; copies of the markers of indexes; backups in more ranges than the founding partitions; the request `Fetch`, and written keys beside a read index; state files of blocks, the command `NoteBlocks` with its row, and records without content ids; the command `Database` and the changes of roles and issuers, with their rows, and the keys of databases; the command `ChooseProjectionHost` with its row, and the call `AskProjectionHost`; vectors and UUIDs as values; the command `NoteFoundingLevel` with its row |
-//! | 4 | the partition command `Purge`, and the phase `Purging` of a database with its command; the command `SetLocation` with its rows; merges, and splits into more than two partitions, with their commands, requests and row; schemas with options; drops that keep denials; the options of issuers with their changes and row, and keys of P-384 and Ed25519; further analyzers; the keys of authors with their change rows, and the request `LastChange`. This level is not released, so every new format belongs to it |
+//! | 4 | the partition command `Purge`, and the phase `Purging` of a database with its command; the command `SetLocation` with its rows; merges, and splits into more than two partitions, with their commands, requests and row; large values beside their records; schemas with options, expiry, jobs and triggers; drops that keep denials; the options of issuers with their changes and row, and keys of P-384 and Ed25519; further analyzers; the keys of authors with their change rows, and the request `LastChange`; the privilege `IMPERSONATE`. This level is not released, so every new format belongs to it |
 
 use std::collections::BTreeSet;
 
@@ -80,6 +80,8 @@ pub const LEVEL_OF_MERGES: u32 = 4;
 pub const LEVEL_OF_TENANTS: u32 = 4;
 /// The change stream has the users and the metadata of transactions, and partitions tell their last change.
 pub const LEVEL_OF_AUTHORS: u32 = 4;
+/// A role can have the privilege to impersonate users.
+pub const LEVEL_OF_IMPERSONATION: u32 = 4;
 /// One member holds the projections of the graph algorithms for all others.
 pub const LEVEL_OF_PROJECTIONS: u32 = 3;
 /// A value can be a vector or a UUID.

@@ -35,6 +35,8 @@ impl Actions {
     pub const SHOW_TRANSACTION: Actions = Actions(1 << 8);
     pub const TERMINATE_TRANSACTION: Actions = Actions(1 << 9);
     pub const LOAD: Actions = Actions(1 << 10);
+    /// The right to act as another user. It is stored from format level 4, under a [`user_scope`] or [`ALL_DATABASES`].
+    pub const IMPERSONATE: Actions = Actions(1 << 11);
 
     /// Every statement and every query needs these.
     pub const READING: Actions = Actions::ACCESS.and(Actions::TRAVERSE).and(Actions::READ);
@@ -87,7 +89,7 @@ impl BitOr for Actions {
     }
 }
 
-const NAMES: [(&str, Actions); 11] = [
+const NAMES: [(&str, Actions); 12] = [
     ("ACCESS", Actions::ACCESS),
     ("TRAVERSE", Actions::TRAVERSE),
     ("READ", Actions::READ),
@@ -99,6 +101,7 @@ const NAMES: [(&str, Actions); 11] = [
     ("SHOW TRANSACTION", Actions::SHOW_TRANSACTION),
     ("TERMINATE TRANSACTION", Actions::TERMINATE_TRANSACTION),
     ("LOAD", Actions::LOAD),
+    ("IMPERSONATE", Actions::IMPERSONATE),
 ];
 
 /// These roles cover all databases, and cannot be changed.
@@ -112,6 +115,18 @@ pub const BUILT_IN_ROLES: [(&str, Actions); 6] = [
 ];
 /// In place of the name of a database, this stands for all of them.
 pub const ALL_DATABASES: &str = "*";
+/// The first character of a [`user_scope`]. No name of a database begins with it.
+const USER_SCOPE: char = '@';
+
+/// Returns the key under which a role has its privileges over a user.
+pub fn user_scope(user: &str) -> String {
+    format!("{USER_SCOPE}{user}")
+}
+
+/// Returns the user of a key of [`RolePrivileges`], or none if the key names databases.
+pub fn user_of_scope(scope: &str) -> Option<&str> {
+    scope.strip_prefix(USER_SCOPE)
+}
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Privileges {
@@ -119,7 +134,7 @@ pub struct Privileges {
     pub denied: Actions,
 }
 
-/// The privileges of one role, by the name of a database or [`ALL_DATABASES`].
+/// The privileges of one role, by the name of a database, by a [`user_scope`], or by [`ALL_DATABASES`], which covers all users too.
 pub type RolePrivileges = BTreeMap<String, Privileges>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -281,7 +296,7 @@ impl Roles {
         self.profiles.get(user).into_iter().flat_map(|profile| &profile.roles)
     }
 
-    /// Adds up what some roles say about a database.
+    /// Adds up what some roles say about a database or a [`user_scope`].
     pub fn privileges_in<'a>(&self, roles: impl Iterator<Item = &'a String>, database: &str) -> Privileges {
         let mut sum = Privileges::default();
         for role in roles {
@@ -310,7 +325,8 @@ impl Roles {
         }
     }
 
-    /// A later database with the same name starts without grants. The denials stay, so a restore does not lift them.
+    /// Removes the grants on a database or a [`user_scope`], so that a later one with the same name starts without them. The denials
+    /// stay, so a restore does not lift them.
     pub(super) fn forget_grants(&mut self, name: &str) {
         for of_role in self.roles.values_mut() {
             if let Some(privileges) = of_role.get_mut(name) {
@@ -318,6 +334,18 @@ impl Roles {
             }
             of_role.retain(|_, privileges| *privileges != Privileges::default());
         }
+    }
+
+    /// Removes the profile of a user, and the grants to impersonate that user.
+    pub(super) fn forget_user(&mut self, name: &str) {
+        self.profiles.remove(name);
+        self.forget_grants(&user_scope(name));
+    }
+
+    /// Returns whether any role grants or denies the privilege `IMPERSONATE`.
+    pub fn mention_impersonation(&self) -> bool {
+        let mut all = self.roles.values().flat_map(BTreeMap::values);
+        all.any(|privileges| (privileges.granted | privileges.denied).contains(Actions::IMPERSONATE))
     }
 
     fn remove(&mut self, role: &str) {
@@ -415,7 +443,7 @@ impl Access {
             }
             RoleChange::SetHome { user, home } => self.profile_mut(user)?.home.clone_from(home),
             RoleChange::SetSuspended { user, is_suspended } => self.profile_mut(user)?.is_suspended = *is_suspended,
-            RoleChange::ResetProfile { user } => drop(self.roles.profiles.remove(user)),
+            RoleChange::ResetProfile { user } => self.roles.forget_user(user),
             RoleChange::Import(saved) => self.import_roles(saved)?,
             RoleChange::SetNote { user, note } => {
                 check_note(note)?;

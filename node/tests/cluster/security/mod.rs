@@ -3,6 +3,7 @@
 mod authors;
 mod command;
 mod connections;
+mod impersonation;
 mod matrix;
 mod protocols;
 mod resources;

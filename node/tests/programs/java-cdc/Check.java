@@ -132,9 +132,17 @@ public class Check {
         for (String user : List.of("ada", "bob")) {
             driver.executableQuery("CREATE USER " + user + " SET PASSWORD 'correct horse' CHANGE NOT REQUIRED").execute();
         }
-        driver.executableQuery("GRANT ROLE admin TO ada").execute();
+        for (String command : List.of(
+                "CREATE USER owner SET PASSWORD 'correct horse' CHANGE NOT REQUIRED",
+                "GRANT ROLE admin TO owner",
+                "CREATE OR REPLACE ROLE agent",
+                "GRANT IMPERSONATE (bob) ON DBMS TO agent",
+                "GRANT ROLE publisher, agent TO ada")) {
+            driver.executableQuery(command).execute();
+        }
         String cluster = address.replace(":7687", ":7700");
-        var closing = new ProcessBuilder(System.getenv("KOTOBA"), "access", "--anonymous", "none", "--cluster", cluster, "--user", "ada");
+        var closing = new ProcessBuilder(System.getenv("KOTOBA"), "access", "--anonymous", "none", "--cluster", cluster,
+                "--user", "owner");
         closing.environment().put("KOTOBA_PASSWORD", "correct horse");
         same(closing.inheritIO().start().waitFor(), 0);
 

@@ -123,6 +123,13 @@ impl Parser<'_> {
             let users = self.several(Self::name_argument)?;
             return Ok(Some(RoleCommand::Assign { roles, users, revokes }));
         }
+        if self.eat("IMPERSONATE") {
+            let users = self.impersonated_users()?;
+            self.expect("ON DBMS")?;
+            self.expect(preposition)?;
+            let roles = self.several(Self::name_argument)?;
+            return Ok(Some(RoleCommand::Impersonation { verb, users, roles }));
+        }
         let at = self.peek().offset;
         let (actions, databases) = self.privilege()?;
         if verb == PrivilegeVerb::Deny && actions.contains(&IMPLIED) {
@@ -138,6 +145,16 @@ impl Parser<'_> {
             databases,
             roles: self.several(Self::name_argument)?,
         }))
+    }
+
+    /// Parses the list after `IMPERSONATE`. It returns none for `(*)` and for a missing list, which both stand for all users.
+    fn impersonated_users(&mut self) -> Result<Option<Vec<Argument>>> {
+        if self.eat("( * )") || !self.eat("(") {
+            return Ok(None);
+        }
+        let users = self.several(Self::name_argument)?;
+        self.expect(")")?;
+        Ok(Some(users))
     }
 
     fn privilege(&mut self) -> Result<(Actions, Option<Vec<Argument>>)> {

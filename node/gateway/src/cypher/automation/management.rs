@@ -60,6 +60,11 @@ impl Gateway {
 
     async fn create_job(&self, new: NewJob, client: Client, rights: &dyn Rights) -> Result<Vec<Properties>, Failure> {
         rights.require(&self.name, MANAGING_JOBS)?;
+        // The job would continue after the right to impersonate is revoked.
+        if rights.impersonated_by().is_some() {
+            let message = "a job cannot be created under impersonation: log in as the user who is to own it";
+            return Err(Failure::new(code::FORBIDDEN, message));
+        }
         self.plan_stored(client, &new.statement.text, &new.statement.parameters())
             .await?;
         // The rights of a token or of the anonymous role cannot be looked up later.

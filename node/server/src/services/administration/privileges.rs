@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use kotoba_cypher::PrivilegeVerb;
 use kotoba_gateway::cypher::Failure;
 use kotoba_graph::value::Value;
-use kotoba_state::meta::{ALL_DATABASES, Access, Actions, Privileges, RolePrivileges, is_reserved_role};
+use kotoba_state::meta::{ALL_DATABASES, Access, Actions, Privileges, RolePrivileges, is_reserved_role, user_of_scope};
 
 use super::{forbidden, newest_catalogue, roles};
 use crate::access::Caller;
@@ -95,18 +95,19 @@ impl Entry<'_> {
         matches!(self.action, "TRAVERSE" | "READ" | "WRITE")
     }
 
-    /// The names of roles and databases contain no backticks.
+    /// The names of roles, users and databases contain no backticks.
     fn command(&self, revokes: bool) -> String {
         let verb = if self.is_denied { "DENY" } else { "GRANT" };
-        let database = match self.database {
+        let target = match self.database {
             ALL_DATABASES => ALL_DATABASES.to_owned(),
-            name => format!("`{name}`"),
+            name => format!("`{}`", user_of_scope(name).unwrap_or(name)),
         };
         let privilege = match self.action {
             "LOAD" => "LOAD ON ALL DATA".to_owned(),
-            "READ" => format!("READ {{*}} ON GRAPH {database}"),
-            action if self.is_on_graph() => format!("{action} ON GRAPH {database}"),
-            action => format!("{action} ON DATABASE {database}"),
+            "IMPERSONATE" => format!("IMPERSONATE ({target}) ON DBMS"),
+            "READ" => format!("READ {{*}} ON GRAPH {target}"),
+            action if self.is_on_graph() => format!("{action} ON GRAPH {target}"),
+            action => format!("{action} ON DATABASE {target}"),
         };
         let role = self
             .user
@@ -118,7 +119,11 @@ impl Entry<'_> {
     }
 
     fn row(&self, command: String) -> Vec<Value> {
+        let impersonated = user_of_scope(self.database);
+        let user_segment = format!("USER({})", impersonated.unwrap_or(ALL_DATABASES));
+        let graph = impersonated.map_or(self.database, |_| ALL_DATABASES);
         let (resource, segment) = match self.action {
+            "IMPERSONATE" => ("database", user_segment.as_str()),
             "LOAD" => ("ALL DATA", "ALL DATA"),
             "READ" => ("all_properties", "ELEMENT(*)"),
             _ if self.is_on_graph() => ("graph", "ELEMENT(*)"),
@@ -128,7 +133,7 @@ impl Entry<'_> {
             if self.is_denied { "DENIED" } else { "GRANTED" }.into(),
             Value::String(self.action.to_lowercase().replace(' ', "_")),
             resource.into(),
-            self.database.into(),
+            graph.into(),
             segment.into(),
             self.role.into(),
             self.user.map_or(Value::Null, Value::from),

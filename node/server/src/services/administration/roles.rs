@@ -7,8 +7,8 @@ use kotoba_gateway::cypher::{Failure, code};
 use kotoba_graph::limits::shortened;
 use kotoba_graph::value::{Properties, Value};
 use kotoba_state::meta::{
-    ALL_DATABASES, AccessChange, Actions, BUILT_IN_ROLES, Catalogue, DEFAULT_DATABASE, Privileges, Role, RoleChange,
-    SYSTEM_DATABASE, check_database_name, is_reserved_role,
+    ALL_DATABASES, AccessChange, Actions, BUILT_IN_ROLES, Catalogue, DEFAULT_DATABASE, LEVEL_OF_IMPERSONATION,
+    Privileges, Role, RoleChange, SYSTEM_DATABASE, check_database_name, check_user_name, is_reserved_role, user_scope,
 };
 
 use super::{database_name, endpoint_of, failure, forbidden, gateway_of, invalid, newest_catalogue, unless};
@@ -121,10 +121,16 @@ pub async fn run(caller: &Caller, command: &RoleCommand, parameters: &Properties
                 removed,
             }
         }
+        RoleCommand::Impersonation { verb, users, roles } => {
+            let users = users.as_deref().map(resolve_all).transpose()?;
+            impersonation_change(&catalogue, *verb, users, resolve_all(roles)?)?
+        }
     };
     let detail = describe(&change);
-    let database = match &change {
-        RoleChange::SetPrivileges { databases, .. } if databases.len() == 1 => &databases[0],
+    let database = match (command, &change) {
+        (RoleCommand::Privilege { .. }, RoleChange::SetPrivileges { databases, .. }) if databases.len() == 1 => {
+            &databases[0]
+        }
         _ => SYSTEM_DATABASE,
     };
     let (endpoint, caller) = (endpoint_of(caller), caller.clone().about(database));
@@ -133,6 +139,34 @@ pub async fn run(caller: &Caller, command: &RoleCommand, parameters: &Properties
         .await
         .map_err(failure)?;
     Ok(true)
+}
+
+/// Returns the change of the privilege `IMPERSONATE` for some users, or else for all. As in Neo4j, the users need not exist yet.
+fn impersonation_change(
+    catalogue: &Catalogue,
+    verb: PrivilegeVerb,
+    users: Option<Vec<String>>,
+    roles: Vec<String>,
+) -> Result<RoleChange, Failure> {
+    if catalogue.level < LEVEL_OF_IMPERSONATION {
+        let message =
+            "the privilege IMPERSONATE cannot be used until the upgrade is finished: see `kotoba upgrade status`";
+        return Err(Failure::new(code::LEVEL_TOO_LOW, message));
+    }
+    let all = vec![ALL_DATABASES.to_owned()];
+    check_size(&roles, users.as_ref().unwrap_or(&all))?;
+    let scope_of = |user: &String| check_user_name(user).map(|()| user_scope(user));
+    let scopes = match users {
+        Some(users) => users.iter().map(scope_of).collect::<Result<_, _>>().map_err(invalid)?,
+        None => all,
+    };
+    let (added, removed) = privileges_of(verb, &["IMPERSONATE"]);
+    Ok(RoleChange::SetPrivileges {
+        roles,
+        databases: scopes,
+        added,
+        removed,
+    })
 }
 
 /// A name that is longer than any valid one is refused here, so that it reaches neither a log entry nor the audit log.

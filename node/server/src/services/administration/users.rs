@@ -82,11 +82,10 @@ pub async fn run(caller: &Caller, command: &UserCommand, parameters: &Properties
             if users.contains_key(name) && !replaces {
                 return unless(*if_not_exists, format!("user {name} already exists"));
             }
-            of_profile.extend(
-                profiles
-                    .contains_key(name)
-                    .then(|| RoleChange::ResetProfile { user: name.to_owned() }),
-            );
+            let may_be_impersonated = users.contains_key(name) && catalogue.access.roles.mention_impersonation();
+            if profiles.contains_key(name) || may_be_impersonated {
+                of_profile.push(RoleChange::ResetProfile { user: name.to_owned() });
+            }
             of_profile.extend(profile_changes(name, None, settings, parameters)?);
             let role = role_of_new_users(&catalogue);
             let change = set(name, Some(role), Some(hash(password).await?));

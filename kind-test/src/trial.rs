@@ -244,9 +244,12 @@ impl Trial {
     /// Returns a `kotoba` command for this cluster.
     pub async fn kotoba(&mut self, arguments: &[&str]) -> Result<Program> {
         let address = self.address().await?;
-        Ok(Program::new(self.settings.binaries().join("kotoba"))
-            .args(["--cluster", &address])
-            .args(arguments))
+        Ok(self.kotoba_at(&address).args(arguments))
+    }
+
+    /// Returns the command `kotoba` for the cluster at an address.
+    pub fn kotoba_at(&self, address: &str) -> Program {
+        Program::new(self.settings.binaries().join("kotoba")).args(["--cluster", address])
     }
 
     /// Closes the way to a service that is about to go.

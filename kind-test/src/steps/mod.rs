@@ -11,6 +11,7 @@ mod cypher;
 mod dependency;
 mod faults;
 pub mod install;
+mod level_4;
 mod life;
 mod load;
 mod neighbour;
@@ -25,6 +26,7 @@ mod reverse;
 mod roll;
 mod scale;
 mod secure;
+mod statements;
 mod suspension;
 mod upgrade;
 mod volumes;
@@ -300,7 +302,7 @@ pub const ALL: &[Step] = &[
     ).with_own_operator(),
     step!(
         "upgrade-level-3",
-        "the fourth release creates databases, roles and vectors, which survive a roll to this one, back, and forward again",
+        "the fourth release is rolled to this one, back, and forward again under a writer; then the new features are used",
         30,
         upgrade::from_fourth_release
     ).with_own_operator(),

@@ -3,18 +3,17 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use anyhow::{Result, ensure};
+use anyhow::Result;
 use serde_json::json;
 
 use super::create::MEMBERS;
+use super::statements::{self, COMMAND_LIMIT};
 use crate::database::Database;
 use crate::kubectl::Kubectl;
-use crate::process::last_lines;
 use crate::say::say;
 use crate::trial::Trial;
 use crate::wait::{until, when_none};
 
-const COMMAND_LIMIT: Duration = Duration::from_secs(90);
 const CHANGE_LIMIT: Duration = Duration::from_secs(420);
 /// A cluster that was founded with level 3 or higher reports this version.
 pub const NEO4J_VERSION: &str = "2026.08.0";
@@ -38,7 +37,7 @@ const PREPARATIONS: [&str; 5] = [
 /// Each of these statements returns one row, in which `holds` is true.
 const FACTS: [&str; 11] = [
     "USE depot MATCH (n) RETURN collect(n.name) = ['Tee'] AS holds",
-    "SHOW ROLE clerk PRIVILEGES YIELD graph RETURN graph = 'depot' AS holds",
+    "SHOW ROLE clerk PRIVILEGES YIELD action, graph WHERE action = 'access' RETURN graph = 'depot' AS holds",
     "CALL db.index.fulltext.queryNodes('names', 'Tasse') YIELD node RETURN node.id = uuid(1, 2) AS holds",
     "MATCH (n:Ware) WHERE n.name CONTAINS 'elle' RETURN n.name = 'Teller' AS holds",
     "MATCH (n:Ware) SEARCH n IN (VECTOR INDEX shapes FOR [1, 1] LIMIT 1) RETURN n.shape = vector([3, 4], 2, INT8) AS holds",
@@ -52,23 +51,13 @@ const FACTS: [&str; 11] = [
 
 /// Checks that nothing can prevent a rollback before the upgrade is finished.
 pub async fn are_refused(trial: &mut Trial) -> Result<()> {
-    for statement in CHANGES {
-        let output = trial.kotoba(&["query", statement]).await?.output(COMMAND_LIMIT).await?;
-        let said = last_lines(&output);
-        ensure!(
-            !output.status.success() && said.contains("kotoba upgrade"),
-            "`{statement}` was not refused because of the upgrade:{said}"
-        );
-    }
-    Ok(())
+    statements::wait_for_upgrade(trial, &CHANGES).await
 }
 
 /// Stores a database, a role, indexes and a vector.
 pub async fn store(trial: &mut Trial) -> Result<()> {
-    for statement in CHANGES.into_iter().chain(PREPARATIONS) {
-        trial.kotoba(&["query", statement]).await?.run(COMMAND_LIMIT).await?;
-    }
-    Ok(())
+    statements::run_all(trial, &CHANGES).await?;
+    statements::run_all(trial, &PREPARATIONS).await
 }
 
 /// Uses the features on a cluster that was founded below level 3, and whose upgrade is finished.
@@ -90,12 +79,8 @@ pub async fn work(trial: &mut Trial) -> Result<()> {
 pub async fn check_facts(trial: &mut Trial, neo4j_version: &str) -> Result<()> {
     let version =
         format!("CALL dbms.components() YIELD versions RETURN versions = ['{neo4j_version}'] AS holds LIMIT 1");
-    for statement in FACTS.into_iter().chain([version.as_str()]) {
-        let query = trial.kotoba(&["query", "--output", "json", statement]).await?;
-        let rows = query.run(COMMAND_LIMIT).await?;
-        ensure!(rows.trim() == r#"{"holds":true}"#, "`{statement}` returned {rows:?}");
-    }
-    Ok(())
+    statements::hold(trial, &FACTS).await?;
+    statements::hold(trial, &[&version]).await
 }
 
 async fn wait_for_converted_files(trial: &Trial) -> Result<()> {

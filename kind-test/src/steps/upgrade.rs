@@ -1,6 +1,7 @@
 //! A second cluster starts with a released build. It is rolled to this build, back, and forward again, and then the upgrade is
 //! finished. No request of the writer may fail. The cluster of the first release is also secured afterwards, and that of the third
 //! uses the features of level 3. The fourth release uses those features itself, and its data are checked after every roll.
+//! Its cluster then uses the features of level 4.
 
 use std::time::Duration;
 
@@ -8,7 +9,7 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 
 use super::create::MEMBERS;
-use super::{life, new_features};
+use super::{level_4, life, new_features};
 use crate::images::{self, Image, Release};
 use crate::inventory;
 use crate::kubectl::Kubectl;
@@ -22,6 +23,7 @@ use crate::wait::{until, when_none};
 use crate::writer::{LABEL, SERIAL};
 
 const NAME: &str = "older";
+const PARTITIONS: u32 = 4;
 const ROLL_LIMIT: Duration = Duration::from_secs(420);
 const COMMAND_LIMIT: Duration = Duration::from_secs(90);
 
@@ -92,7 +94,7 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
         "apiVersion": "kotoba.dev/v1alpha1",
         "kind": "KotobaCluster",
         "metadata": {"name": NAME, "namespace": trial.installation.namespace},
-        "spec": {"replicas": MEMBERS, "partitions": 4, "image": released.name(), "storage": {"size": "1Gi"}},
+        "spec": {"replicas": MEMBERS, "partitions": PARTITIONS, "image": released.name(), "storage": {"size": "1Gi"}},
     });
     trial.resource().apply(&manifest).await?;
     trial.resource().wait_for("Ready", "True", ROLL_LIMIT).await?;
@@ -117,8 +119,10 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
             ensure!(created.status.success(), "an index was refused:{said}")
         }
     }
-    if release == Release::Third {
-        new_features::are_refused(trial).await?;
+    match release {
+        Release::First | Release::Second => {}
+        Release::Third => new_features::are_refused(trial).await?,
+        Release::Fourth => level_4::are_refused(trial).await?,
     }
     roll_to(trial, released).await?;
     check_released_data(trial, release).await?;
@@ -136,16 +140,23 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
         .wait_for_reason(("TLSReady", "True", "Valid"), ROLL_LIMIT)
         .await?);
     writer.wait_for_more(40).await?;
-    if release == Release::Third {
-        new_features::work(trial).await?;
+    match release {
+        Release::First | Release::Second => {}
+        Release::Third => new_features::work(trial).await?,
+        Release::Fourth => level_4::work(trial, PARTITIONS).await?,
     }
     trial.finish_unharmed(writer, "the upgrade").await?;
     trial.verify_writes().await?;
     match release {
         Release::First => super::secure::secure(trial).await,
-        Release::Second | Release::Fourth => Ok(()),
+        Release::Second => Ok(()),
         // The next writer uses another database, so it needs a new record of acknowledged writes.
         Release::Third => life::tenants::in_running_cluster(&mut trial.neighbour(NAME)?).await,
+        Release::Fourth => {
+            level_4::survive_suspension(trial).await?;
+            check_released_data(trial, release).await?;
+            trial.verify_writes().await
+        }
     }
 }
 

@@ -100,7 +100,7 @@ pub enum Refusal {
     NoMember,
     #[error("the user to impersonate does not exist: `kotoba user list` shows the users")]
     NobodyToImpersonate,
-    #[error("{0} may not impersonate this user: an admin allows that with GRANT IMPERSONATE")]
+    #[error("{0} may not impersonate this user: that needs GRANT IMPERSONATE, and no role with DENY IMPERSONATE")]
     Impersonation(String),
     #[error("the user to impersonate is suspended: an admin ends that with ALTER USER ... SET STATUS ACTIVE")]
     ImpersonationOfSuspendedUser,

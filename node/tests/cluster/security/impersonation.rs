@@ -2,7 +2,8 @@
 
 use std::io::{Read, Write};
 
-use kotoba_harness::bolt::{BEGIN, Bolt, COMMIT, last_word, map};
+use kotoba_bolt::Version;
+use kotoba_harness::bolt::{BEGIN, Bolt, COMMIT, HELLO, last_word, map};
 use kotoba_harness::request::{connect, send};
 use kotoba_harness::wait::run;
 use serde_json::json;
@@ -185,5 +186,20 @@ fn killing_its_own_connection_of_http_ends_the_transactions_that_an_application_
         assert_eq!(log_in(&secured, "app").query(kill), "'Connection found'");
         let status = "SHOW TRANSACTIONS YIELD connectionId, status WHERE connectionId STARTS WITH 'http' RETURN status";
         assert_eq!(admin.query(status), "'Terminated'");
+    });
+}
+
+#[test]
+fn drivers_do_not_cache_home_databases_while_an_application_may_impersonate_users_who_have_one() {
+    run(async {
+        let (secured, mut admin) = cluster_with_application().await;
+        let allows_cache = || {
+            let mut driver = Bolt::open_by_manifest(secured.cluster.bolt(1), Version(5, 8));
+            let (_, greeting) = driver.ask(HELLO, &[map([])]).unwrap();
+            format!("{:?}", greeting["hints"]).contains("ssr.enabled")
+        };
+        assert!(!allows_cache());
+        run_in(&mut admin, "system", &["REVOKE IMPERSONATE (clerk) ON DBMS FROM app"]);
+        assert!(allows_cache());
     });
 }

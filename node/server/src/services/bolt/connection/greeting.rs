@@ -64,12 +64,25 @@ impl Peer {
         Ok(metadata::of([("advertised_address", Value::String(address))]))
     }
 
+    /// Returns whether it is safe for drivers to remember the home databases of users.
+    ///
+    /// Some drivers for Python and Go leave out the impersonated user when they renew the routing table of a remembered database.
+    /// They then run the transaction in the home database of the user who has logged in.
+    fn may_cache_home_databases(&self) -> bool {
+        // A driver remembers only while all its connections allow it, so a member that is starting can leave this to the others.
+        let Some(running) = self.process.started() else {
+            return true;
+        };
+        let roles = &running.catalogue.get().access.roles;
+        !(roles.mention_impersonation() && roles.profiles.values().any(|profile| profile.home.is_some()))
+    }
+
     fn greeting(&self) -> Metadata {
         let receive_timeout_s = leaving::receive_timeout(&self.process).as_secs().cast_signed();
         let mut hints = metadata::of([("connection.recv_timeout_seconds", receive_timeout_s.into())]);
         // Every member serves every request. Without this hint, a driver asks the address that it was given for the name of the
         // database before each transaction.
-        if self.version.names_database() {
+        if self.version.names_database() && self.may_cache_home_databases() {
             hints.insert("ssr.enabled".to_owned(), true.into());
         }
         let mut answer = metadata::of([

@@ -1,9 +1,11 @@
 //! Faults that random runs have found or should meet. A seed repeats a run only on the same code, so these tests spell them out.
 
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use kotoba_harness::bolt::{Bolt, CLOSED, PULL, RUN, map};
+use kotoba_conformance::tck::Failure;
+use kotoba_harness::bolt::{BEGIN, Bolt, CLOSED, COMMIT, PULL, RUN, map};
 use kotoba_harness::cluster::Cluster;
 use kotoba_harness::command::outcome_of;
 use kotoba_harness::simulation::simulate;
@@ -12,6 +14,7 @@ use kotoba_proto::v1::MemberState;
 use kotoba_simulator::{elapsed, trace};
 use kotoba_state::ids::{MemberId, PartitionId};
 use kotoba_state::meta::{Command, Evidence};
+use tokio::task::JoinSet;
 use tokio::time::sleep;
 
 use crate::clients::Clients;
@@ -139,6 +142,43 @@ fn a_transaction_that_is_given_up_at_a_hanging_disk_releases_its_locks_at_once()
         assert_eq!(other.query("MATCH (n:Locked) SET n.x = 1"), "");
         assert!(elapsed() - closed < Duration::from_millis(500));
     });
+}
+
+/// A commit that is proposed during the handover gets no answer from the local replica. Its latches must not hold up the others.
+#[test]
+fn transactions_get_an_answer_while_a_leader_with_a_hanging_disk_steps_aside() {
+    simulate(async {
+        const BEFORE_THE_HANDOVER: Duration = Duration::from_millis(2_950);
+        let cluster = found(3, 1).await;
+        let member = cluster.meta_leader().await;
+        let address = cluster.bolt(member);
+        let mut bolt = Bolt::connect(address);
+        assert_eq!(bolt.query("CREATE (:Anchor)"), "");
+
+        cluster.machine(member).hang_disk();
+        assert_eq!(bolt.query("CREATE (:Write)"), "");
+        sleep(BEFORE_THE_HANDOVER).await;
+        let mut writers = JoinSet::new();
+        for open_ms in 0..8 {
+            writers.spawn_blocking(move || write_until_refused(address, Duration::from_millis(open_ms)));
+        }
+        for failure in writers.join_all().await.into_iter().filter_map(Result::err) {
+            assert!(failure.code.starts_with("Neo.TransientError."), "{failure:?}");
+        }
+    });
+}
+
+/// Runs transactions that stay open for the given time. It returns when one of them fails, or when none can begin.
+fn write_until_refused(address: SocketAddr, open_for: Duration) -> Result<(), Failure> {
+    const WRITE: &str = "MATCH (a:Anchor) CREATE (:Write {anchor: a.name})";
+    let mut bolt = Bolt::connect(address);
+    while bolt.try_ask(BEGIN, &[map([])]).is_ok() {
+        bolt.try_ask(RUN, &[WRITE.into(), map([]), map([])])?;
+        bolt.try_ask(PULL, &[map([("n", (-1).into())])])?;
+        std::thread::sleep(open_for);
+        bolt.try_ask(COMMIT, &[])?;
+    }
+    Ok(())
 }
 
 #[test]

@@ -19,14 +19,23 @@ use crate::types::{ReplicaKey, TypeConfig};
 
 type ServerMetrics = RaftServerMetrics<TypeConfig>;
 
-fn leadership_of(metrics: &ServerMetrics) -> Leadership {
+fn leadership_of(metrics: &ServerMetrics, newest_term: u64) -> Leadership {
+    let term = metrics.vote.leader_id.term;
+    // The report is out of date while the vote of a later term is being synced. If the disk hangs, it stays so.
+    if term < newest_term {
+        return Leadership {
+            term,
+            leader: None,
+            leading: false,
+        };
+    }
     // A new replica hears of its leader before it hears where that one is.
     let place = |replica: ReplicaId| {
         let member = metrics.membership_config.get_node(&replica)?;
         Some((replica, *member))
     };
     Leadership {
-        term: metrics.vote.leader_id.term,
+        term,
         leader: metrics.current_leader.and_then(place),
         leading: metrics.state == ServerState::Leader,
     }
@@ -56,6 +65,7 @@ impl LedSince {
 pub async fn follow(
     key: ReplicaKey,
     mut metrics: WatchReceiverOf<TypeConfig, ServerMetrics>,
+    mut newest_term: watch::Receiver<u64>,
     transport: Arc<Transport>,
     counters: Arc<Counters>,
     published: watch::Sender<Leadership>,
@@ -70,14 +80,19 @@ pub async fn follow(
             transport.keep(key.group, members.clone());
             linked = members;
         }
-        let leadership = leadership_of(&current);
+        let leadership = leadership_of(&current, *newest_term.borrow_and_update());
         led_since.note(leadership);
         let before = *published.borrow();
         if leadership.leader.is_some() && leadership.leader != before.leader {
             count(&counters.leader_changes);
         }
         published.send_if_modified(|known| std::mem::replace(known, leadership) != leadership);
-        if metrics.changed().await.is_err() {
+        let has_ended = tokio::select! {
+            biased;
+            changed = metrics.changed() => changed.is_err(),
+            Ok(()) = newest_term.changed() => false,
+        };
+        if has_ended {
             published.send_modify(|known| {
                 known.leading = false;
                 known.leader = None;

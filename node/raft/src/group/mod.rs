@@ -118,6 +118,7 @@ impl Group {
         let follow = leadership::follow(
             key,
             raft.server_metrics(),
+            log.watch_newest_term(),
             transport.clone(),
             counters.clone(),
             sender,

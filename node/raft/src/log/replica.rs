@@ -38,6 +38,8 @@ pub struct ReplicaLog {
     pub state: Mutex<Volatile>,
     /// Raft's core waits for the disk, so it answers nothing and its reports are out of date.
     is_blocked: watch::Sender<bool>,
+    /// The term of the last vote that Raft's core has asked to save. That vote may not be on disk yet.
+    newest_term: watch::Sender<u64>,
 }
 
 pub struct Volatile {
@@ -58,6 +60,7 @@ impl ReplicaLog {
             key,
             state: Mutex::new(state),
             is_blocked: watch::Sender::new(false),
+            newest_term: watch::Sender::new(0),
         }
     }
 
@@ -134,6 +137,11 @@ impl ReplicaLogHandle {
     pub async fn blocked(&self) {
         // The handle keeps the sender alive.
         let _ = self.log.is_blocked.subscribe().wait_for(|is_blocked| *is_blocked).await;
+    }
+
+    /// Watches the term that Raft's core has reached. The core itself reports a term only when its vote is on disk.
+    pub fn watch_newest_term(&self) -> watch::Receiver<u64> {
+        self.log.newest_term.subscribe()
     }
 
     /// Awaits something for Raft's core, and notes if that takes longer than `patience`.
@@ -385,6 +393,7 @@ impl RaftLogStorage<TypeConfig> for ReplicaLogHandle {
     }
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
+        self.log.newest_term.send_replace(vote.leader_id.term);
         let cost = self.reserve(0).await?;
         let (done, result) = reply();
         let change = Change::Vote {

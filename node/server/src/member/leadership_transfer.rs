@@ -48,6 +48,7 @@ impl MemberRuntime {
 /// Returns when another replica leads; never where there is none that could.
 async fn transfer_leadership(group: Group, catalogue: &Catalogue) {
     let mut leadership = group.watch_leadership();
+    let led_term = leadership.borrow().term;
     let best_last = successors(&group.observe(), catalogue);
     for successor in best_last.into_iter().rev() {
         // Whether it worked is seen in the leadership; one that is not reached is passed over.
@@ -55,7 +56,10 @@ async fn transfer_leadership(group: Group, catalogue: &Catalogue) {
             break;
         }
     }
-    let _ = leadership.wait_for(|known| !known.leading).await;
+    // The successor may need the vote of this replica, which is on disk only when the term has risen.
+    let _ = leadership
+        .wait_for(|known| !known.leading && known.term > led_term)
+        .await;
 }
 
 /// Voters that were heard from a moment ago, since one that is silent could not lead. The last is the one in the earliest region

@@ -31,12 +31,21 @@ pub async fn measure(settings: &Settings) -> Result<Report> {
     let initial = [&["--initial".to_owned(), progress], &file_options[..]].concat();
 
     let mut loads = Table::new(["database and command", "nodes"], &LOAD_COLUMNS);
-    let (_, figures) = load_member(settings, Vec::new(), &initial[1..]).await?;
-    loads.enter(ORDINARY, nodes, figures);
-    let (member, figures) = load_member(settings, Vec::new(), &initial).await?;
-    loads.enter(FIRST, nodes, figures);
-    let (_neo4j, figures) = load_neo4j(script, home.path(), &file_options).await?;
-    loads.enter(NEO4J, nodes, figures);
+    let mut load_all = async || {
+        let (_, figures) = load_member(settings, Vec::new(), &initial[1..]).await?;
+        loads.enter(ORDINARY, nodes, figures);
+        let (member, figures) = load_member(settings, Vec::new(), &initial).await?;
+        loads.enter(FIRST, nodes, figures);
+        let neo4j_home = TempDir::new_in(home.path())?;
+        let (neo4j, figures) = load_neo4j(script, neo4j_home.path(), &file_options).await?;
+        loads.enter(NEO4J, nodes, figures);
+        anyhow::Ok((member, neo4j, neo4j_home))
+    };
+    for _ in 1..settings.rounds {
+        load_all().await?;
+    }
+    // The databases of the last round answer the reads.
+    let (member, _neo4j, _neo4j_home) = load_all().await?;
     eprintln!("{}", loads.text());
 
     let (neo4j, usual) = (format!("{NEO4J_IP}:7687"), member.bolt_address(0)?);

@@ -66,6 +66,8 @@ impl Cluster {
             ids: Vec::new(),
         };
         cluster.load(shape.loaded).await?;
+        // A new cluster gathers its leaders a few at a time, which must not count as the cost of what is measured.
+        cluster.members.wait_until_leaders_rest().await?;
         Ok(cluster)
     }
 

@@ -118,7 +118,7 @@ impl Member {
                 cancel.clone(),
             ));
             process.start_if_assigned().await?;
-            if !process.config.peers.is_empty() || process.config.founding.alone {
+            if process.discovers_its_cluster() {
                 tokio::spawn(cancel.run_until_cancelled_owned(discovery::find_cluster(process.clone())));
             }
             Ok(Member {

@@ -1,5 +1,7 @@
 //! Founding: once, by one process, with all first members; what a crash leaves half done is finished.
 
+use std::time::Duration;
+
 use futures::FutureExt;
 use kotoba_harness::cluster::{CLUSTER, Cluster, PARTITIONS};
 use kotoba_harness::graph::create_node;
@@ -261,5 +263,41 @@ fn a_member_starts_although_the_request_that_assigned_it_was_cancelled() {
         assert!(cancelled.is_none(), "the start did not have to wait");
         until("a started member", || async { process.started().ok_or("not started") }).await;
         process.assign(&disk_id, assignment, 0).await.unwrap();
+    });
+}
+
+/// Returns two processes with empty disks and `--peers`, of which the second one is stopped.
+async fn a_process_that_waits_for_its_peer() -> Cluster {
+    let mut cluster = Cluster::unassigned(2).await;
+    let peers = Vec::from_iter([1, 2].map(|number| cluster.peer_address(number)));
+    cluster.crash(2).await;
+    for number in [1, 2] {
+        cluster.options(number).peers = peers.clone();
+    }
+    cluster.restart(1).await;
+    cluster
+}
+
+#[test]
+fn a_client_waits_while_new_processes_found_a_cluster_with_their_peers() {
+    simulate(async {
+        let mut cluster = a_process_that_waits_for_its_peer().await;
+        let impatient = cluster.impatient_client_of(1, Duration::from_secs(1));
+        let error = impatient.get_status().await.unwrap_err();
+        assert!(!matches!(error, ClusterError::Unassigned(_)), "{error}");
+
+        let client = cluster.client_of(1);
+        let (created, ()) = tokio::join!(client.execute_operation(create_node("Person", [])), cluster.start(2));
+        created.unwrap();
+    });
+}
+
+#[test]
+fn a_client_stops_waiting_for_a_process_whose_peer_does_not_start() {
+    simulate(async {
+        let cluster = a_process_that_waits_for_its_peer().await;
+        let error = cluster.client_of(1).get_status().await.unwrap_err();
+        assert!(matches!(error, ClusterError::Unassigned(_)), "{error}");
+        assert!(error.to_string().contains("--peers"), "{error}");
     });
 }

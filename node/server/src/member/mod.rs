@@ -32,7 +32,7 @@ mod zone;
 use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 pub use founding::{FoundError, FoundingRequest};
 use kotoba_gateway::admission::Admission;
@@ -59,6 +59,9 @@ use crate::member::runtime::{MemberRuntime, StartError};
 /// What a removed member answers to everything.
 const REMOVED: &str =
     "this member was removed from its cluster: stop the process, or empty its data directory to join as a new member";
+
+/// The time after its start in which a process with `--peers` is expected to found or join a cluster.
+const DISCOVERY_TIME: Duration = Duration::from_secs(10);
 
 /// Why a process could not become, or be, a member.
 #[derive(Debug, thiserror::Error)]
@@ -280,6 +283,16 @@ impl Process {
         self.identity().is_removed()
     }
 
+    /// Whether this process looks for its cluster by itself, without `kotoba bootstrap` or an operator.
+    pub fn discovers_its_cluster(&self) -> bool {
+        !self.config.peers.is_empty() || self.config.founding.alone
+    }
+
+    /// Whether this process belongs to a cluster, or is expected to belong to one in a moment.
+    pub fn expects_to_run(&self) -> bool {
+        self.assignment().is_some() || (self.discovers_its_cluster() && self.started.elapsed() < DISCOVERY_TIME)
+    }
+
     /// What a process without a running member waits for.
     pub fn why_not_running(&self) -> String {
         let identity = self.identity();
@@ -287,6 +300,9 @@ impl Process {
             _ if identity.is_removed() => REMOVED,
             _ if self.refused.get().is_some() => return self.refused().unwrap_or_default(),
             Some(_) => "this member is starting: it opens its stores",
+            None if self.discovers_its_cluster() => {
+                "this process has not founded or joined a cluster with its --peers yet; its log says what it waits for"
+            }
             None => "this process belongs to no cluster yet: it waits for Bootstrap or Join",
         };
         reason.to_owned()

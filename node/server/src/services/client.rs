@@ -333,9 +333,9 @@ pub(super) fn with_route<T>(route: Option<MetadataValue<Ascii>>, answer: T) -> R
 
 /// A client gives up on a process that belongs to no cluster, but asks again where a member is only starting.
 pub(crate) fn not_running(process: &Process) -> Status {
-    let kind = match process.assignment() {
-        Some(_) => Kind::NoLeader,
-        None => Kind::Unassigned,
+    let kind = match process.expects_to_run() {
+        true => Kind::NoLeader,
+        false => Kind::Unassigned,
     };
     status(kind, process.why_not_running())
 }

@@ -117,6 +117,10 @@ fn report(settings: &Settings, windows: &[Window], felt: &[Felt]) -> Report {
             report = report.goal(&what, AtMost(3.0), largest(&ratios));
         }
     }
+    // An overloaded cluster is slow with and without a change, so the ratios alone would not show it.
+    let answers = sorted.iter().flatten().flatten();
+    let failed = answers.filter(|answer| !answer.is_success).count();
+    report = report.goal("operations that failed", AtMost(0.0), Some(failed as f64));
     for (Felt { load, .. }, sorted) in felt.iter().zip(&sorted) {
         let samples = windows.iter().zip(sorted);
         let samples = samples.map(|(window, answers)| sample(load, window, answers));
@@ -176,8 +180,11 @@ fn about(settings: &Settings) -> String {
          SIGTERM and started again with its data, and the next one follows when all are healthy.\n\n\
          A change lasts until it is complete and the last leader has changed. Operations that were in \
          progress at its start count as part of it. The duration is the median of the repetitions, and the \
-         other columns cover the operations of all repetitions. Each goal takes the largest p99 ratio among \
-         creates, edges and updates.",
+         other columns cover the operations of all repetitions. Each goal for latency takes the largest p99 ratio \
+         among creates, edges and updates.\n\n\
+         This load can exceed the capacity of two cores, above all while four members run. Requests then queue, \
+         and fail after 30 s. If the rows `no change` show waits of seconds, the run was overloaded, and its \
+         ratios do not show what a change costs.",
         settings.sizes.changed,
         Load::all_in_words(),
         QUIET.as_secs(),

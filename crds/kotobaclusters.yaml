@@ -1965,9 +1965,6 @@ spec:
                           maxProperties: 10
                           type: object
                       type: object
-                      x-kubernetes-validations:
-                      - message: 'resources.requests cannot be above resources.limits: lower the request, raise the limit, or name the limit alone, and as much is requested'
-                        rule: '!has(self.requests) || !has(self.limits) || [''cpu'', ''memory''].all(name, !(name in self.requests) || !(name in self.limits) || string(self.requests[name]) in [''100m'', ''256Mi''] || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name]))) <= 0)'
                     storage:
                       description: The disk of each read replica.
                       nullable: true

@@ -160,6 +160,12 @@ pub struct KotobaClusterSpec {
     /// CPU and memory of each member. A change of the requests is applied to the running pods if Kubernetes can resize
     /// them (version 1.33 or newer). Otherwise, and for a change of the limits, the pods are recreated one at a time.
     #[serde(default)]
+    // The rule is not on the type, because Kubernetes 1.30 finds it too expensive inside the list of read replicas.
+    // An earlier version of this resource wrote its defaults into it, whatever was limited; the operator knows them again.
+    #[x_kube(
+        validation = Rule::new("!has(self.requests) || !has(self.limits) || ['cpu', 'memory'].all(name, !(name in self.requests) || !(name in self.limits) || string(self.requests[name]) in ['100m', '256Mi'] || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name]))) <= 0)")
+            .message("resources.requests cannot be above resources.limits: lower the request, raise the limit, or name the limit alone, and as much is requested")
+    )]
     pub resources: Resources,
 
     /// Settings of the database. A change recreates the pods one at a time.
@@ -433,11 +439,6 @@ impl ReclaimPolicy {
 /// CPU and memory of each member, in Kubernetes quantities.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
-// An earlier version of this resource wrote its defaults into it, whatever was limited; the operator knows them again.
-#[x_kube(
-    validation = Rule::new("!has(self.requests) || !has(self.limits) || ['cpu', 'memory'].all(name, !(name in self.requests) || !(name in self.limits) || string(self.requests[name]) in ['100m', '256Mi'] || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name]))) <= 0)")
-        .message("resources.requests cannot be above resources.limits: lower the request, raise the limit, or name the limit alone, and as much is requested")
-)]
 pub struct Resources {
     /// The resources that the scheduler reserves for a member. If a resource has a limit but no request, the limit is
     /// requested. If it has neither, the request is 100m for cpu, and the memory that a member plans with,

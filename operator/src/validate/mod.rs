@@ -527,6 +527,19 @@ mod tests {
     }
 
     #[test]
+    fn a_request_of_read_replicas_above_its_limit_is_refused() {
+        let mut typed = cluster("g");
+        let group = serde_json::json!({
+            "name": "near",
+            "resources": { "requests": { "memory": "1Gi" }, "limits": { "memory": "512Mi" } },
+        });
+        typed.spec.read_replicas = serde_json::from_value(serde_json::json!([group])).unwrap();
+        let refusal = validate(&typed, Some("i")).unwrap_err().to_string();
+        assert!(refusal.starts_with("spec.readReplicas"), "{refusal}");
+        assert!(refusal.contains("1Gi, above the limit of 512Mi"), "{refusal}");
+    }
+
+    #[test]
     fn the_image_in_the_spec_wins_over_the_default() {
         let mut typed = cluster("g");
         typed.spec.image = Some("mine:2".into());

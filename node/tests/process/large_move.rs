@@ -1,5 +1,6 @@
 //! A large partition gets a second copy while it takes writes.
 
+use std::cell::Cell;
 use std::time::{Duration, Instant};
 
 use futures::{StreamExt, stream};
@@ -12,6 +13,7 @@ use rand::distr::{Alphanumeric, SampleString};
 
 const WRITE_BYTES_PER_S: usize = 1_000_000;
 const LONGEST_WAIT: Duration = Duration::from_millis(1_500);
+const OVERLAPPING_WRITES: usize = 4;
 const FILL_NODE_BYTES: usize = 100_000;
 /// The log of a lone partition grows with the cache. By default it may hold all of 100 MiB, and then no snapshot is needed.
 const SHORT_LOG: &str = "state_cache_mib = 32";
@@ -74,17 +76,20 @@ fn is_partition_snapshot(line: &str) -> bool {
     line.contains("a snapshot arrives") && line.contains("of partition")
 }
 
-/// Writes at a steady rate until it is dropped, and records the longest wait.
-async fn write(client: &KotobaCluster, write_bytes: usize, longest: &mut Duration, written: &mut usize) {
+/// Writes at a steady rate until it is dropped, and records the longest wait. The writes may overlap, so that their rate does
+/// not depend on how quickly the machine answers a single one.
+async fn write(client: &KotobaCluster, write_bytes: usize, longest: &Cell<Duration>, written: &Cell<usize>) {
     let mut turn = tokio::time::interval(Duration::from_secs(1).mul_f64(write_bytes as f64 / WRITE_BYTES_PER_S as f64));
-    loop {
-        turn.tick().await;
-        let begun = Instant::now();
-        client.execute_operation(node_of(write_bytes)).await.unwrap();
-        *longest = begun.elapsed().max(*longest);
-        *written += write_bytes;
-        assert!(*longest <= LONGEST_WAIT, "a write waited for {longest:?}");
-    }
+    stream::poll_fn(|context| turn.poll_tick(context).map(Some))
+        .for_each_concurrent(OVERLAPPING_WRITES, |_| async {
+            let begun = Instant::now();
+            client.execute_operation(node_of(write_bytes)).await.unwrap();
+            let waited = begun.elapsed();
+            assert!(waited <= LONGEST_WAIT, "a write waited for {waited:?}");
+            longest.set(waited.max(longest.get()));
+            written.set(written.get() + write_bytes);
+        })
+        .await;
 }
 
 fn moves_with_one_snapshot(state_mib: usize, snapshot_mib_per_s: usize, write_bytes: usize, storage_setting: &str) {
@@ -98,7 +103,7 @@ fn moves_with_one_snapshot(state_mib: usize, snapshot_mib_per_s: usize, write_by
         let client = first.client();
         fill(&client, state_mib).await;
 
-        let (mut longest, mut written, begun) = (Duration::ZERO, 0, Instant::now());
+        let (longest, written, begun) = (Cell::new(Duration::ZERO), Cell::new(0), Instant::now());
         let moving = async {
             join(first, second).await;
             first.ask(&["rebalance"]);
@@ -114,10 +119,11 @@ fn moves_with_one_snapshot(state_mib: usize, snapshot_mib_per_s: usize, write_by
         };
         tokio::select! {
             () = moving => {}
-            () = write(&client, write_bytes, &mut longest, &mut written) => {}
+            () = write(&client, write_bytes, &longest, &written) => {}
         }
         let took = begun.elapsed();
-        let rate = written as f64 / took.as_secs_f64();
+        let longest = longest.get();
+        let rate = written.get() as f64 / took.as_secs_f64();
         println!("{state_mib} MiB moved in {took:.0?} under {rate:.0} bytes/s; the longest write took {longest:.0?}");
         assert!(rate > 0.95 * WRITE_BYTES_PER_S as f64, "the writer fell behind");
     });

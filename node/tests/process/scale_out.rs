@@ -7,8 +7,9 @@ use std::time::{Duration, Instant};
 use futures::{StreamExt, stream};
 use kotoba_harness::graph::{create_edge_between, create_node};
 use kotoba_harness::member::{Member, Ports, found};
+use kotoba_harness::wait::{ensure, until};
 use kotoba_proto::KotobaCluster;
-use kotoba_proto::v1::{GetStatusResponse, MemberStatus, NodeRef, Operation};
+use kotoba_proto::v1::{GetStatusResponse, MemberState, MemberStatus, NodeRef, Operation};
 use rand::distr::{Alphanumeric, SampleString};
 
 use crate::small_disk::SmallDisk;
@@ -89,12 +90,28 @@ async fn three_members(data_dirs: &[PathBuf]) -> Vec<Member> {
     members
 }
 
-async fn add_two_members(first: &Member, data_dirs: &[PathBuf]) {
+/// Asks for a rebalance as soon as five members are active.
+async fn rebalance_five_members(first: &Member) {
+    until("five active members", || async {
+        let members = first.client().get_status().await.unwrap().members;
+        let active = members.iter().filter(|member| member.state() == MemberState::Active);
+        ensure(active.count() == 5, || format!("{members:?}"))
+    })
+    .await;
+    first.ask(&["rebalance"]);
+}
+
+/// Starts two more members under a writer, runs `after_start`, and waits until all five have their share.
+async fn add_two_members(first: &Member, data_dirs: &[PathBuf], after_start: impl Future<Output = ()>) {
     let start = |data_dir: &PathBuf| Member::start_with_peers(Ports::free(), data_dir, &[first.ports.peer]);
     let _added = Vec::from_iter(data_dirs.iter().map(start));
     let (client, begun, mut longest) = (first.client(), Instant::now(), Duration::ZERO);
+    let growing = async {
+        after_start.await;
+        until_even(&client).await;
+    };
     tokio::select! {
-        () = until_even(&client) => {}
+        () = growing => {}
         () = write(&client, &mut longest) => {}
     }
     let took = begun.elapsed();
@@ -117,7 +134,7 @@ fn three_members_with_a_gib_become_five_within_ten_minutes() {
         let client = members[0].client();
         load(&client, ROWS_PER_GIB).await;
         assert_eq!(client.get_status().await.unwrap().partitions.len(), 1);
-        add_two_members(&members[0], &data_dirs[3..]).await;
+        add_two_members(&members[0], &data_dirs[3..], async {}).await;
     });
 }
 
@@ -140,6 +157,7 @@ fn three_members_whose_data_fills_half_of_their_disks_become_five() {
             100.0 * used
         );
         assert!(used >= 0.5, "{used}");
-        add_two_members(&members[0], &data_dirs[3..]).await;
+        // The load has already caused the splits. A member that joins after their end gets replicas only from a rebalance.
+        add_two_members(&members[0], &data_dirs[3..], rebalance_five_members(&members[0])).await;
     });
 }

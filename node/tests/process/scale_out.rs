@@ -59,14 +59,20 @@ async fn write(client: &KotobaCluster, longest: &mut Duration) {
     }
 }
 
-/// Returns whether five members hold three copies of 8 partitions, with even numbers of replicas and leaders.
+/// Returns whether five members hold three copies of each partition, with even numbers of replicas and leaders. Five members
+/// need 8 partitions, and disks that are short of room may raise that number to 16.
 fn is_even(status: &GetStatusResponse) -> bool {
-    let has_share = |member: &MemberStatus| (4..=5).contains(&member.replicas) && (1..=2).contains(&member.leaders);
-    let is_done = status.members.len() == 5 && status.partitions.len() == 8 && status.moves.is_empty();
-    is_done && status.members.iter().all(has_share)
+    let (replicas, leaders) = match status.partitions.len() {
+        8 => (4..=5, 1..=2),
+        16 => (8..=11, 2..=4),
+        _ => return false,
+    };
+    let has_share = |member: &MemberStatus| replicas.contains(&member.replicas) && leaders.contains(&member.leaders);
+    status.members.len() == 5 && status.moves.is_empty() && status.members.iter().all(has_share)
 }
 
-async fn until_even(client: &KotobaCluster) {
+/// Waits until the cluster is even, and returns its number of partitions.
+async fn until_even(client: &KotobaCluster) -> usize {
     let (begun, mut partitions) = (Instant::now(), 0);
     let mut look = tokio::time::interval(Duration::from_secs(1));
     loop {
@@ -76,7 +82,7 @@ async fn until_even(client: &KotobaCluster) {
             println!("{partitions} partitions after {:.0?}", begun.elapsed());
         }
         if is_even(&status) {
-            return;
+            return partitions;
         }
         let waits = (status.growth, status.rebalance, status.members);
         assert!(begun.elapsed() < SCALED_WITHIN, "{waits:?}");
@@ -101,22 +107,24 @@ async fn rebalance_five_members(first: &Member) {
     first.ask(&["rebalance"]);
 }
 
-/// Starts two more members under a writer, runs `after_start`, and waits until all five have their share.
-async fn add_two_members(first: &Member, data_dirs: &[PathBuf], after_start: impl Future<Output = ()>) {
+/// Starts two more members under a writer, runs `after_start`, and waits until all five have their share. Returns the number
+/// of partitions.
+async fn add_two_members(first: &Member, data_dirs: &[PathBuf], after_start: impl Future<Output = ()>) -> usize {
     let start = |data_dir: &PathBuf| Member::start_with_peers(Ports::free(), data_dir, &[first.ports.peer]);
     let _added = Vec::from_iter(data_dirs.iter().map(start));
     let (client, begun, mut longest) = (first.client(), Instant::now(), Duration::ZERO);
     let growing = async {
         after_start.await;
-        until_even(&client).await;
+        until_even(&client).await
     };
-    tokio::select! {
-        () = growing => {}
-        () = write(&client, &mut longest) => {}
-    }
+    let partitions = tokio::select! {
+        partitions = growing => partitions,
+        () = write(&client, &mut longest) => unreachable!("the writer does not end"),
+    };
     let took = begun.elapsed();
     println!("three members became five in {took:.0?}; the longest write took {longest:.1?}");
     assert!(longest <= LONGEST_WAIT);
+    partitions
 }
 
 fn used_share(directory: &Path) -> f64 {
@@ -134,7 +142,8 @@ fn three_members_with_a_gib_become_five_within_ten_minutes() {
         let client = members[0].client();
         load(&client, ROWS_PER_GIB).await;
         assert_eq!(client.get_status().await.unwrap().partitions.len(), 1);
-        add_two_members(&members[0], &data_dirs[3..], async {}).await;
+        let partitions = add_two_members(&members[0], &data_dirs[3..], async {}).await;
+        assert_eq!(partitions, 8);
     });
 }
 

@@ -45,7 +45,7 @@ pub(super) type Refusal = String;
 
 impl Catalogue {
     /// Applies a command. On a refusal the catalogue may be half changed: the caller drops it.
-    pub(super) fn apply(&mut self, command: &Command) -> Result<Answer, Refusal> {
+    pub fn apply(&mut self, command: &Command) -> Result<Answer, Refusal> {
         let is_of_founding = matches!(
             command,
             Command::Found { .. } | Command::NoteFoundingLevel(_) | Command::Grow(GrowthCommand::FoundAsOne)

@@ -69,6 +69,7 @@ pub fn compile(text: &str, procedures: &Procedures) -> Result<Plan, Error> {
         statistics: &Statistics::default(),
         rules: Rules::default(),
         placement: Placement::default(),
+        default_language: Language::default(),
         max_bytes: MAX_PLAN_BYTES,
     };
     compile_for(text, procedures, planning)
@@ -86,7 +87,9 @@ fn compile_nested(
     nesting: Option<&plan::Nesting>,
 ) -> Result<Plan, Error> {
     let planned = syntax::parse(text).and_then(|(statement, preamble)| {
-        let plan = bind::bind(&statement, procedures, planning.max_bytes, nesting)?;
+        let prefix = preamble.language.filter(|_| nesting.is_none());
+        let language = prefix.unwrap_or(planning.default_language);
+        let plan = bind::bind(&statement, procedures, language, planning.max_bytes, nesting)?;
         Ok(Plan {
             database: preamble.database,
             language: preamble.language,

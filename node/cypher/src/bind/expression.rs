@@ -401,10 +401,18 @@ impl<'a> Binder<'a> {
 
     fn subquery(&mut self, kind: Subquery, query: &'a Query, at: Place) -> Result<Typed> {
         let updates = self.updates;
-        let (operators, outputs) = self.in_inner_scope(at, |this| {
+        let first_own_column = self.columns;
+        let first_mention = self.mentioned.len();
+        let first_aggregation = self.keyless_aggregations.len();
+        let (mut operators, outputs) = self.in_inner_scope(at, |this| {
             this.scope.keep_all();
             this.query(query, Purpose::Expression)
         })?;
+        let aggregations = self.keyless_aggregations.split_off(first_aggregation);
+        let mentioned = &self.mentioned[first_mention..];
+        if !aggregations.is_empty() && mentioned.iter().any(|column| *column < first_own_column) {
+            self.group_by_outer_variables(&mut operators, &aggregations);
+        }
         if self.updates > updates {
             return Err(Error::syntax(
                 at.0,

@@ -6,6 +6,7 @@ mod batches;
 mod bodies;
 mod call;
 mod conflicts;
+mod correlation;
 mod expression;
 mod footprint;
 mod function;
@@ -32,6 +33,7 @@ use crate::command::Command;
 use crate::datum::Kinds;
 
 use crate::error::{Error, Result};
+use crate::language::Language;
 use crate::mention::Mention;
 use crate::plan::{Analysis, Column, Effect, Expr, Liveness, Nesting, Operator, Plan, Source};
 use crate::procedure::Procedures;
@@ -46,6 +48,7 @@ type Outputs<'a> = Vec<(&'a str, Variable)>;
 pub fn bind(
     statement: &Statement,
     procedures: &Procedures,
+    language: Language,
     max_bytes: usize,
     nesting: Option<&Nesting>,
 ) -> Result<Plan> {
@@ -62,7 +65,7 @@ pub fn bind(
             });
         }
     };
-    let mut plan = of_query(query, mode, procedures, max_bytes, nesting)?;
+    let mut plan = of_query(query, mode, procedures, language, max_bytes, nesting)?;
     if mode == Mode::Explain {
         (plan.writes, plan.has_batches) = (false, false);
         plan.needs_implicit_transaction = false;
@@ -113,11 +116,13 @@ fn of_query(
     query: &Query,
     mode: Mode,
     procedures: &Procedures,
+    language: Language,
     max_bytes: usize,
     nesting: Option<&Nesting>,
 ) -> Result<Plan> {
     let mut binder = Binder {
         procedures,
+        language,
         nesting,
         mentions: Vec::new(),
         inlined_bodies: 0,
@@ -135,6 +140,7 @@ fn of_query(
         column_facts: ColumnFacts::default(),
         dereferenced: Vec::new(),
         grouped: Grouped::default(),
+        keyless_aggregations: Vec::new(),
         random_calls: 0,
         own_random_calls: 0,
         updates: 0,
@@ -205,6 +211,7 @@ fn of_query(
 
 struct Binder<'a> {
     procedures: &'a Procedures,
+    language: Language,
     nesting: Option<&'a Nesting<'a>>,
     mentions: Vec<Mention>,
     /// The number of built-in bodies that are being bound. Their text is not the user's.
@@ -229,6 +236,8 @@ struct Binder<'a> {
     /// Every use of a variable whose record is read, in order.
     dereferenced: Vec<Column>,
     grouped: Grouped<'a>,
+    /// The first result of each WITH that aggregates without keys, in the subquery expressions that are being bound.
+    keyless_aggregations: Vec<Column>,
     random_calls: usize,
     /// The number of those calls that an aggregating function refuses in its argument.
     own_random_calls: usize,
@@ -348,6 +357,12 @@ impl<'a> Binder<'a> {
                 } if purpose == Purpose::Statement => self.in_batches(kind, batches, *at, &mut operators)?,
                 ClauseKind::Subquery { batches: Some(_), .. } => {
                     return misplaced("IN TRANSACTIONS cannot be used in a subquery");
+                }
+                ClauseKind::With(_) if purpose == Purpose::Expression => {
+                    let first = operators.len();
+                    self.clause(kind, *at, &mut operators)?;
+                    self.note_keyless_aggregation(&operators[first..]);
+                    false
                 }
                 _ => self.clause(kind, *at, &mut operators)?,
             };

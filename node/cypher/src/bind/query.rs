@@ -8,7 +8,7 @@ use crate::datum::{Datum, Kinds};
 use crate::error::{Error, Result};
 use crate::function::Aggregation;
 use crate::plan::{Aggregate, Analysis, Column, Columns, Expr, Grouping, Operator, Source};
-use crate::syntax::tree::{self, Query};
+use crate::syntax::tree::{self, ClauseKind, Query};
 
 type Bound<'a> = (Vec<Operator>, Outputs<'a>);
 
@@ -20,6 +20,8 @@ struct Position {
     takes_table: bool,
     /// The columns become variables, so each of them needs a name.
     needs_names: bool,
+    /// The rows go to a later query, even if they have no columns.
+    is_before_next: bool,
 }
 
 impl<'a> Binder<'a> {
@@ -29,6 +31,7 @@ impl<'a> Binder<'a> {
             purpose,
             takes_table: false,
             needs_names: matches!(purpose, Purpose::Call | Purpose::CallByWith),
+            is_before_next: false,
         };
         let (operators, outputs) = self.step(query, position)?;
         let result = result_of(&outputs, purpose);
@@ -42,6 +45,9 @@ impl<'a> Binder<'a> {
         }
         let outputs = self.new_outputs(&returned);
         operators.push(self.copy_outputs(returned, &outputs, query)?);
+        if position.is_before_next && outputs.is_empty() && !ends_with_call(query) {
+            operators.push(self.one_empty_row());
+        }
         Ok((operators, outputs))
     }
 
@@ -88,6 +94,10 @@ impl<'a> Binder<'a> {
         outputs: &mut Option<Outputs<'a>>,
     ) -> Result<Vec<Operator>> {
         let batched_updates = self.batched_updates;
+        let position = Position {
+            is_before_next: false,
+            ..position
+        };
         let (mut operators, returned) = self.part(query, position)?;
         if self.batched_updates > batched_updates {
             return Err(misplaced(query, "IN TRANSACTIONS cannot be used in a UNION or WHEN"));
@@ -106,11 +116,19 @@ impl<'a> Binder<'a> {
         let mut branches = branches.collect::<Result<Vec<_>>>()?;
         let outputs = outputs.unwrap_or_default();
         let mut operators = Vec::new();
-        if position.takes_table && branches.iter().flatten().any(needs_all_rows) {
-            operators.push(self.share_table(&mut branches));
-        }
-        operators.extend(self.applied(branches, false, updates, true));
-        if is_distinct {
+        let shares_table = position.takes_table && branches.iter().flatten().any(needs_all_rows);
+        let table = shares_table.then(|| self.column());
+        operators.extend(table.map(|table| self.share_table(table, &mut branches)));
+        let returns = !(position.is_before_next && outputs.is_empty());
+        operators.extend(self.applied(branches, false, updates, returns));
+        if !returns {
+            // As in Neo4j, UNION ALL passes its input on, unless its parts have consumed that as a table.
+            if is_distinct {
+                operators.push(self.one_empty_row());
+            } else if let Some(table) = table.filter(|_| parts.iter().any(ends_with_call)) {
+                operators.push(Operator::Expand(Source::Unwind(self.column(), Expr::Column(table))));
+            }
+        } else if is_distinct {
             operators.push(Operator::Distinct(
                 outputs.iter().map(|(_, output)| output.column).collect(),
             ));
@@ -119,11 +137,10 @@ impl<'a> Binder<'a> {
     }
 
     /// Returns the operator that collects all rows into one list, and lets each branch begin by unwinding that list.
-    fn share_table(&mut self, branches: &mut [Vec<Operator>]) -> Operator {
+    fn share_table(&mut self, table: Column, branches: &mut [Vec<Operator>]) -> Operator {
         let needed = Columns::from_iter(branches.iter().flat_map(Analysis::needs));
         let own = self.scope.own().map(|(_, variable)| variable.column);
         let columns = Vec::from_iter(own.filter(|column| needed.contains(column)));
-        let table = self.column();
         for branch in branches {
             let row = self.column();
             let field = |position| Expr::Index(Box::new([Expr::Column(row), number(position)]));
@@ -163,8 +180,11 @@ impl<'a> Binder<'a> {
             otherwise: Box::new(Expr::Constant(Datum::Null)),
         };
         let mut operators = vec![Operator::Project(vec![(choice, chosen)])];
-        operators.extend(self.applied(branches, false, updates, true));
-        Ok((operators, outputs.unwrap_or_default()))
+        let outputs = outputs.unwrap_or_default();
+        // Without RETURN, each row of the input goes on once, even if it has chosen no branch.
+        let returns = !(position.is_before_next && outputs.is_empty());
+        operators.extend(self.applied(branches, false, updates, returns));
+        Ok((operators, outputs))
     }
 
     fn sequence(&mut self, steps: &'a [Query], mut position: Position) -> Result<Bound<'a>> {
@@ -175,19 +195,35 @@ impl<'a> Binder<'a> {
                 step,
                 Position {
                     needs_names: true,
+                    is_before_next: true,
                     ..position
                 },
             )?;
             operators.extend(own);
-            if outputs.is_empty() {
-                operators.push(into_one_row(self.column(), Aggregation::Count, Vec::new()));
-            }
             self.scope.replace(outputs);
             position.takes_table = true;
         }
         let (own, outputs) = self.step(last, position)?;
         operators.extend(own);
         Ok((operators, outputs))
+    }
+
+    fn one_empty_row(&mut self) -> Operator {
+        into_one_row(self.column(), Aggregation::Count, Vec::new())
+    }
+}
+
+/// Returns whether a query without RETURN ends with a subquery or a procedure, which leave the number of rows as it is.
+///
+/// Each branch of a WHEN is a subquery.
+fn ends_with_call(query: &Query) -> bool {
+    match query {
+        Query::Clauses(clauses) => clauses
+            .last()
+            .is_some_and(|last| matches!(last.kind, ClauseKind::Subquery { .. } | ClauseKind::Call(_))),
+        Query::Union { parts, .. } => parts.iter().any(ends_with_call),
+        Query::Conditional(_) => true,
+        Query::Sequence(steps) => steps.last().is_some_and(ends_with_call),
     }
 }
 

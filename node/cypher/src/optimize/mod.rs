@@ -23,6 +23,7 @@ use crate::bind::size::{PlanSize, bytes_of};
 use crate::description::MAX_OPERATORS;
 use crate::error::{Error, Result};
 use crate::fragment::{Fragment, Placement};
+use crate::language::Language;
 use crate::plan::{Analysis, Column, Columns, Effect, Liveness, Operator, Part, PartMut, Plan, QueryGraph, Source};
 use crate::statistics::Statistics;
 use crate::syntax::tree::Mode;
@@ -37,6 +38,8 @@ pub struct Planning<'a> {
     pub statistics: &'a Statistics,
     pub rules: Rules,
     pub placement: Placement,
+    /// The version of a statement without a prefix, and of every statement in a string.
+    pub default_language: Language,
     /// A larger plan fails with [`ErrorKind::Memory`](crate::ErrorKind::Memory).
     pub max_bytes: usize,
 }

@@ -63,6 +63,7 @@ impl Nested {
             // The context remembers values by the addresses of expressions, and this plan ends before the context does.
             rules: Rules::without("reused_subqueries").expect("there is such a rule"),
             placement: Placement::default(),
+            default_language: context.ambient.language,
             max_bytes: MAX_PLAN_BYTES.min(context.meter.limit()),
         };
         let nesting = Nesting {

@@ -286,7 +286,28 @@ fn property_value(context: &Context, key: &str, value: &Datum) -> Result<Value> 
     })
 }
 
-async fn insert(context: &Context, entity: &Entity, labels: BTreeSet<String>, properties: Properties) -> Result<()> {
+/// Converts the integers of each list of numbers that also has floats, as Neo4j does when it stores such a list.
+fn unify_number_lists(properties: &mut Properties) {
+    for value in properties.values_mut() {
+        let Value::List(elements) = value else { continue };
+        let is_number = |element: &Value| matches!(element, Value::Integer(_) | Value::Float(_));
+        if elements.iter().all(is_number) && elements.iter().any(|element| matches!(element, Value::Float(_))) {
+            for element in elements {
+                if let Value::Integer(integer) = *element {
+                    *element = Value::Float(integer as f64);
+                }
+            }
+        }
+    }
+}
+
+async fn insert(
+    context: &Context,
+    entity: &Entity,
+    labels: BTreeSet<String>,
+    mut properties: Properties,
+) -> Result<()> {
+    unify_number_lists(&mut properties);
     {
         let mut counters = lock(&context.counters);
         counters.labels_added += labels.len() as u64;
@@ -361,6 +382,7 @@ pub async fn extend_node(
     mut labels: BTreeSet<String>,
     mut properties: Properties,
 ) -> Result<()> {
+    unify_number_lists(&mut properties);
     let node = Entity::Node(id);
     let before = node.decode_lean(&record)?;
     labels.extend(before.labels.iter().map(|label| (*label).to_owned()));
@@ -411,6 +433,7 @@ fn changed(
     change: &Change,
     mut values: Properties,
 ) -> Result<Bytes> {
+    unify_number_lists(&mut values);
     let (mut before, mut counters) = (entity.decode_lean(before)?, lock(&context.counters));
     let mut labels: BTreeSet<String> = before.labels.iter().map(|label| (*label).to_owned()).collect();
     let mut properties: Properties = before

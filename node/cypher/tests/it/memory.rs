@@ -99,6 +99,7 @@ impl Memory {
                 statistics: &self.statistics(),
                 rules: self.rules,
                 placement: self.placement,
+                default_language: Default::default(),
                 max_bytes: MAX_PLAN_BYTES,
             },
         )

@@ -142,6 +142,7 @@ impl Gateway {
                 elsewhere: 1,
                 ..Placement::default()
             },
+            default_language: self.query_limits.default_language,
             max_bytes: SHORT_PLAN_BYTES,
         };
         let plan = compile_for(text, &procedures, planning).ok()?;
@@ -187,6 +188,7 @@ impl Gateway {
         }
         let (schema_version, shared_text) = (schema.version, Arc::<str>::from(text));
         let (rules, placement) = (self.query_limits.rules, self.placement());
+        let default_language = self.query_limits.default_language;
         let compile = move |max_bytes| {
             compile_for(
                 &shared_text,
@@ -196,6 +198,7 @@ impl Gateway {
                     statistics: &statistics,
                     rules,
                     placement,
+                    default_language,
                     max_bytes,
                 },
             )

@@ -12,6 +12,7 @@ use kotoba_state::meta::{
 use kotoba_transaction::ReadError;
 use tokio::time::Instant;
 
+use super::automation::LEVEL_OF_STRICT_EXPIRY;
 use super::{Failure, code};
 use crate::Gateway;
 use crate::schema::{Repaired, check_total_size};
@@ -108,9 +109,11 @@ impl Gateway {
             self.check_level_of_automation()?;
         }
         let is_level_low = self.schemas.level() < LEVEL_OF_LARGE_SCHEMAS;
-        let definition = &match self.schemas.level() >= LEVEL_OF_SUBSTRINGS {
-            true => definition.with_substrings(),
-            false => definition.clone(),
+        let declared = definition;
+        let definition = &match self.schemas.level() {
+            LEVEL_OF_STRICT_EXPIRY.. => declared.with_substrings().with_strict_expiry(),
+            LEVEL_OF_SUBSTRINGS.. => declared.with_substrings(),
+            _ => declared.clone(),
         };
         let create = |schema: &mut Schema| {
             let catalogue = self.schemas.catalogue();
@@ -137,7 +140,7 @@ impl Gateway {
                 Err(refusal) => return Err(refusal.into()),
             };
             let rule = schema.named(&name).expect("the rule was created or found above");
-            if is_expiring && rule.definition != *definition {
+            if is_expiring && rule.definition.clone().without_strict_expiry() != *declared {
                 let message = format!(
                     "the index or constraint {name:?} exists with another definition or expiry: drop it, and then create this index"
                 );

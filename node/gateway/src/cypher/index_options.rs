@@ -106,9 +106,15 @@ fn check_provider(kind: Option<&Kind>, provider: &Value) -> Result<(), Failure> 
         Some(Kind::Search(_)) => return Ok(()),
         Some(Kind::Text | Kind::Substrings) => "text-2.0",
         Some(Kind::Point) => "point-1.0",
-        Some(Kind::Range | Kind::Expiring { .. } | Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_)) => {
-            "range-1.0"
-        }
+        Some(
+            Kind::Range
+            | Kind::Expiring { .. }
+            | Kind::StrictlyExpiring { .. }
+            | Kind::Unique
+            | Kind::Key
+            | Kind::Exists
+            | Kind::Typed(_),
+        ) => "range-1.0",
         None => "token-lookup-1.0",
     };
     let family = example.trim_end_matches(|character| character != '-');

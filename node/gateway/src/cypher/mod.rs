@@ -30,7 +30,7 @@ pub use crate::failure::{Failure, code};
 pub(crate) use activity::Activities;
 pub use audit::{AuditRecord, AuditedAction};
 pub(crate) use automation::{AutomationState, Observed};
-pub use automation::{LastRun, ReportedRun};
+pub use automation::{LastRun, ReportedRun, unexpiring_finding};
 pub(crate) use contention::Contention;
 use futures::future::BoxFuture;
 use kotoba_cypher::{Administration, Cell, ConnectionRequest, Counters, Description, Language, Listing, User};

@@ -29,6 +29,8 @@ const TURN: Duration = Duration::from_millis(500);
 pub(super) const SLOTS_AT_ONCE: u16 = 64;
 /// A failed constraint is dropped after this time. Until then, a client that waits for it can read why it has failed.
 const KEEP_FAILED_FOR: Duration = Duration::from_secs(5);
+/// From this format level on, the history of the schema has the owners of all jobs.
+const LEVEL_OF_RECORDED_OWNERS: u32 = 5;
 
 /// What the builder remembers of one database.
 #[derive(Default)]
@@ -36,8 +38,10 @@ struct Building {
     /// When this member first saw each failed constraint.
     failed_since: BTreeMap<u32, Instant>,
     copied: Copied,
-    /// The revision of the schema and the layout at which nothing was left to do.
-    settled: Option<(u64, LayoutVersion)>,
+    /// The revision of the schema, the layout and the format level at which nothing was left to do.
+    settled: Option<(u64, LayoutVersion, u32)>,
+    /// The history of the schema is known to have the owners of the jobs.
+    has_recorded_owners: bool,
 }
 
 impl Gateway {
@@ -67,7 +71,7 @@ impl Gateway {
             for (number, row) in catalogue.databases.existing().take_while(|_| is_leader) {
                 let (building, seen) = (
                     all.entry(number).or_default(),
-                    (row.schema.revision, catalogue.layout_version()),
+                    (row.schema.revision, catalogue.layout_version(), catalogue.level),
                 );
                 if row.phase != DatabasePhase::Ready || row.schema.bytes.is_empty() || building.settled == Some(seen) {
                     continue;
@@ -91,6 +95,13 @@ impl Gateway {
     }
 
     async fn step_all(&self, schema: &Schema, building: &mut Building) -> Result<(), CommitError> {
+        // Backups and copies read the history, in which release 0.5.0 has left out the owners.
+        if !building.has_recorded_owners && self.schemas.level() >= LEVEL_OF_RECORDED_OWNERS {
+            if schema.fenced == schema.version && schema.automation.jobs.values().any(|job| job.owner.is_some()) {
+                self.write_fences(schema).await?;
+            }
+            building.has_recorded_owners = schema.fenced == schema.version;
+        }
         self.step_schema(schema).await?;
         self.drop_failed_constraints(schema, &mut building.failed_since).await?;
         self.copy_markers(schema, &mut building.copied).await

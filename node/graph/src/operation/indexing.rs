@@ -161,6 +161,10 @@ impl Indexing {
                 {
                     continue;
                 }
+                // An entity may keep a value that it had before the index was created.
+                if is_checked {
+                    rule.check_expiry(&entry)?;
+                }
                 let put = if matches!(write, Write::Create(_)) {
                     Write::Create
                 } else {

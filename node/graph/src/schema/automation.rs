@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Kind, Rule, Schema, State};
+use super::{Rule, Schema, State};
 use crate::value::Properties;
 
 pub const MAX_JOBS: usize = 32;
@@ -37,7 +37,8 @@ pub struct Job {
     pub ends_on_error: bool,
     /// The user whose rights the job needs. A job without an owner belongs to its database.
     pub owner: Option<String>,
-    /// The job has come from a backup, a copy or another cluster, none of which has its last due time.
+    /// The job has come from a backup, a copy or another cluster, and has not run here. Its last due time is unknown, and its
+    /// owner may not exist yet.
     pub is_inherited: bool,
     pub end: Option<JobEnd>,
 }
@@ -129,11 +130,10 @@ impl Automation {
         true
     }
 
-    /// Returns what another database takes over. The users of that database may be others, so its jobs have no owners.
+    /// Returns what another database takes over. Its jobs keep their owners, and run only if these may write there.
     pub(super) fn inherited(&self) -> Automation {
         let mut inherited = self.clone();
         for job in inherited.jobs.values_mut() {
-            job.owner = None;
             job.is_inherited = true;
         }
         inherited
@@ -143,10 +143,7 @@ impl Automation {
 impl Rule {
     /// Returns the milliseconds after which the entities of this index expire.
     pub fn expires_after_ms(&self) -> Option<u64> {
-        match self.definition.kind {
-            Kind::Expiring { after_ms } if self.is_enforced() => Some(after_ms),
-            _ => None,
-        }
+        self.definition.kind.expires_after_ms().filter(|_| self.is_enforced())
     }
 }
 
@@ -187,7 +184,7 @@ impl Schema {
 
 #[cfg(test)]
 mod tests {
-    use super::super::Definition;
+    use super::super::{Definition, Kind};
     use super::*;
     use crate::value::Value;
 
@@ -246,7 +243,8 @@ mod tests {
         let restored = automated().for_followers().unbuilt().unwrap();
         assert_eq!(restored.automation.triggers, automated().automation.triggers);
         let job = &restored.automation.jobs["j"];
-        assert!(restored.options.are_jobs_off && job.is_inherited && job.owner.is_none());
+        assert!(restored.options.are_jobs_off && job.is_inherited);
+        assert_eq!(job.owner.as_deref(), Some("u"));
 
         let mut schema = Schema::default();
         assert!(!schema.for_followers().unbuilt().unwrap().options.are_jobs_off);

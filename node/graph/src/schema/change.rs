@@ -40,7 +40,9 @@ pub enum Refusal {
 impl Schema {
     /// Gives the name of the new rule.
     pub fn create(&mut self, name: Option<&str>, definition: &Definition) -> Result<String, Refusal> {
-        let name = name.map_or_else(|| definition.as_declared().default_name(), str::to_owned);
+        let as_written = |definition: &Definition| definition.as_declared().without_strict_expiry();
+        let declared = as_written(definition);
+        let name = name.map_or_else(|| declared.default_name(), str::to_owned);
         let properties = &definition.properties;
         let labels = BTreeSet::from_iter(definition.labels());
         let is_name = |text: &String| (1..=MAX_NAME_BYTES).contains(&text.len());
@@ -53,7 +55,6 @@ impl Schema {
         {
             return Err(Refusal::Invalid);
         }
-        let declared = definition.as_declared();
         let listed = || self.rules.iter().filter(|rule| rule.is_enforced());
         if let Some(rule) = listed()
             .find(|rule| rule.name == name)
@@ -64,7 +65,7 @@ impl Schema {
                 rule.name.clone(),
                 rule.definition.kind.is_constraint(),
             );
-            return Err(match (is_same_name, rule.definition.as_declared() == declared) {
+            return Err(match (is_same_name, as_written(&rule.definition) == declared) {
                 (true, true) => Refusal::Equivalent { name, is_constraint },
                 (true, false) => Refusal::NameTaken { name, is_constraint },
                 (false, _) => Refusal::OtherName { name, is_constraint },

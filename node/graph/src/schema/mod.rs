@@ -8,6 +8,7 @@ mod automation;
 mod by_label;
 mod change;
 mod entry;
+mod expiry;
 mod language;
 mod lookup;
 mod options;
@@ -19,6 +20,7 @@ pub use area::Area;
 pub use automation::{Automation, Job, JobEnd, MAX_JOBS, MAX_TRIGGERS, Phase, StoredStatement, Trigger};
 pub use change::Refusal;
 pub use entry::{Entry, Violation};
+pub use expiry::EXPIRING_MILLISECONDS;
 pub use language::Language;
 pub use lookup::{Choice, Lookup, Marker, Shape};
 pub use options::{DatabaseLimits, DatabaseOptions};
@@ -97,7 +99,16 @@ pub enum Kind {
     /// Users and other clusters know it as [`Kind::Text`].
     Substrings,
     /// A range index whose entities are deleted so long after the time in their property. This needs format level 4.
+    ///
+    /// It keeps the entities that have a datetime without a zone, and it refuses no value.
     Expiring {
+        after_ms: u64,
+    },
+    /// An index with expiry that also deletes by a datetime without a zone, and that refuses the values which cannot expire.
+    /// This needs format level 5.
+    ///
+    /// Users declare it as [`Kind::Expiring`].
+    StrictlyExpiring {
         after_ms: u64,
     },
 }
@@ -129,7 +140,7 @@ impl Kind {
     }
 
     pub fn is_range(&self) -> bool {
-        matches!(self, Kind::Range | Kind::Expiring { .. })
+        *self == Kind::Range || self.expires_after_ms().is_some()
     }
 
     pub fn has_entries(&self) -> bool {

@@ -6,6 +6,7 @@ use std::time::Duration;
 use futures::future::join_all;
 use kotoba_cluster::peers::clients::lazy_channel;
 use kotoba_gateway::admission::Admission;
+use kotoba_gateway::cypher::unexpiring_finding;
 use kotoba_proto::v1::admin_service_client::AdminServiceClient;
 use kotoba_proto::v1::restore_status::State;
 use kotoba_proto::v1::{
@@ -41,6 +42,8 @@ pub async fn check(status: &GetStatusResponse, process: &Process) -> CheckHealth
         .running()
         .and_then(|running| running.zone_refusal.borrow().clone());
     health.findings.extend(zone_refusal);
+    let gateway = process.running().and_then(|running| running.gateway());
+    health.findings.extend(gateway.as_deref().and_then(unexpiring_finding));
     health
 }
 

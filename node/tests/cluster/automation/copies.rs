@@ -50,7 +50,7 @@ async fn assert_is_paused_until_switched_on(mut database: Database) {
     assert_is_automated(&mut database).await;
 }
 
-async fn second_cluster() -> Cluster {
+pub(super) async fn second_cluster() -> Cluster {
     let pace = Pace {
         cluster_id: "second",
         ..Pace::default()
@@ -61,7 +61,7 @@ async fn second_cluster() -> Cluster {
 }
 
 /// Returns the path of the backup's store.
-async fn back_up(cluster: &Cluster, folder: &Path) -> String {
+pub(super) async fn back_up(cluster: &Cluster, folder: &Path) -> String {
     let store = folder.join("store").display().to_string();
     outcome_of(cluster, &format!("backup create {store}")).await.unwrap();
     store

@@ -1,50 +1,119 @@
 //! Indexes with the option `expireAfter`, and `apoc.ttl`.
 
 use kotoba_harness::cluster::Cluster;
+use kotoba_harness::command::{health_says, outcome_of};
+use kotoba_harness::settings::Pace;
 use kotoba_harness::simulation::simulate;
 
+use super::copies::{back_up, second_cluster};
 use super::{Database, OLD_SESSION, SESSIONS_EXPIRE, job_status};
 
+const EXPIRING: [&str; 7] = [
+    "datetime() - duration('PT61M')",
+    "datetime({timezone: '+14:00'}) - duration('PT61M')",
+    "datetime({timezone: 'America/Los_Angeles'}) - duration('PT61M')",
+    "datetime('1900-01-01T00:00Z')",
+    "timestamp() - 3660000",
+    "timestamp() - 3660000.5",
+    "100000000000",
+];
+const EXPIRING_WITHOUT_ZONE: [&str; 2] = [
+    "localdatetime({timezone: '-12:00'}) - duration('PT61M')",
+    "localdatetime('1990-01-01T00:00')",
+];
+const LASTING: [&str; 6] = [
+    "datetime() - duration('PT50M')",
+    "datetime({timezone: '-12:00'})",
+    "localdatetime({timezone: '-12:00'}) - duration('PT50M')",
+    "timestamp() - 3000000",
+    "timestamp() + 0.5",
+    "null",
+];
+const MISTAKEN_TIMES: [&str; 6] = [
+    "timestamp() / 1000 - 7200",
+    "timestamp() * 1000",
+    "99999999999",
+    "-1",
+    "'1990-01-01T00:00:00Z'",
+    "date('1990-01-01')",
+];
+const NO_TIMES: [&str; 3] = ["0.0 / 0.0", "[100000000000]", "true"];
+
+fn creation(value: &str) -> String {
+    format!("CREATE (:Session {{text: {value:?}, seen: {value}}})")
+}
+
+async fn assert_only_these_stay(database: &mut Database, groups: &[&[&str]]) {
+    database.wait_for_turns().await;
+    let mut expected = groups.concat();
+    expected.sort_unstable();
+    assert_eq!(
+        database.query("MATCH (s:Session) RETURN s.text ORDER BY s.text"),
+        Vec::from_iter(expected.iter().map(|text| format!("'{text}'"))).join("; ")
+    );
+}
+
 #[test]
-fn only_zoned_datetimes_and_milliseconds_expire() {
+fn datetimes_and_milliseconds_expire_and_other_values_are_refused() {
     simulate(async {
         let cluster = Cluster::of(1).await;
         let mut shop = Database::new_shop(&cluster).await;
         shop.run(SESSIONS_EXPIRE);
-        let expiring = [
-            "datetime() - duration('PT61M')",
-            "datetime({timezone: '+14:00'}) - duration('PT61M')",
-            "datetime({timezone: 'America/Los_Angeles'}) - duration('PT61M')",
-            "datetime('1900-01-01T00:00Z')",
-            "timestamp() - 3660000",
-            "timestamp() - 3660000.5",
-            "100000000000",
-        ];
-        let lasting = [
-            "datetime() - duration('PT50M')",
-            "datetime({timezone: '-12:00'})",
-            "timestamp() - 3000000",
-            "timestamp() + 0.5",
-            "timestamp() / 1000 - 7200",
-            "99999999999",
-            "-1",
-            "0.0 / 0.0",
-            "'1990-01-01T00:00:00Z'",
-            "date('1990-01-01')",
-            "localdatetime('1990-01-01T00:00')",
-            "[100000000000]",
-            "null",
-        ];
-        for value in expiring.iter().chain(&lasting) {
-            shop.run(&format!("CREATE (:Session {{text: {value:?}, seen: {value}}})"));
+        for value in [&EXPIRING[..], &EXPIRING_WITHOUT_ZONE, &LASTING].concat() {
+            shop.run(&creation(value));
         }
-        shop.wait_for_turns().await;
-        let mut expected = lasting;
-        expected.sort_unstable();
-        assert_eq!(
-            shop.query("MATCH (s:Session) RETURN s.text ORDER BY s.text"),
-            expected.map(|text| format!("'{text}'")).join("; ")
-        );
+        for value in MISTAKEN_TIMES.iter().chain(&NO_TIMES) {
+            shop.assert_refused(&creation(value), "would never expire");
+            let renewal = format!("MATCH (s:Session) SET s.seen = {value}");
+            shop.assert_refused(&renewal, "ConstraintValidationFailed");
+        }
+        shop.assert_refused("CREATE (n {seen: 1}) SET n:Session", "would never expire");
+        assert_only_these_stay(&mut shop, &[&LASTING]).await;
+    });
+}
+
+#[test]
+fn an_older_index_deletes_nothing_more_until_it_is_created_again() {
+    simulate(async {
+        let pace = Pace {
+            highest_level: 4,
+            ..Pace::default()
+        };
+        let source = Cluster::with(pace, 1, 1).await;
+        let mut shop = Database::new_shop(&source).await;
+        shop.run(SESSIONS_EXPIRE);
+        let kept = [&EXPIRING_WITHOUT_ZONE[..], &LASTING, &MISTAKEN_TIMES, &NO_TIMES];
+        for value in kept.concat().iter().chain(&EXPIRING) {
+            shop.run(&creation(value));
+        }
+        assert_only_these_stay(&mut shop, &kept).await;
+        let folder = tempfile::tempdir().unwrap();
+        let store = back_up(&source, folder.path()).await;
+        drop(source);
+
+        let cluster = second_cluster().await;
+        outcome_of(&cluster, &format!("restore {store}")).await.unwrap();
+        let mut shop = Database::at(&cluster, 1, "shop");
+        for name in ["shop", "sentinel"] {
+            shop.administer(&format!("ALTER DATABASE {name} SET OPTION jobs 'on'"));
+        }
+        shop.run(SESSIONS_EXPIRE);
+        assert_only_these_stay(&mut shop, &kept).await;
+        health_says(&cluster, true, "at least 9 of the values").await;
+        health_says(&cluster, true, "drop the index and create it again").await;
+        let status = job_status("sessions", "failures, error STARTS WITH 'at least 9 '");
+        assert_eq!(shop.query(&status), "0, true");
+
+        // The values that were there before an index may stay, also in a copy.
+        shop.run("DROP INDEX sessions");
+        shop.run(SESSIONS_EXPIRE);
+        shop.run("MATCH (s:Session) SET s.isChecked = true");
+        assert_only_these_stay(&mut shop, &kept[1..]).await;
+        health_says(&cluster, true, "at least 6 of the values").await;
+        shop.administer("CREATE DATABASE staging AS COPY OF shop");
+        let mut staging = Database::at(&cluster, 1, "staging");
+        assert_eq!(staging.count("Session"), shop.count("Session"));
+        staging.assert_refused(&creation("1"), "would never expire");
     });
 }
 

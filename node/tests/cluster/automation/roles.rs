@@ -9,6 +9,7 @@ use kotoba_harness::cluster::Cluster;
 use kotoba_harness::command::{ended, kotoba, stderr};
 use kotoba_harness::wait::run;
 
+use super::copies::second_cluster;
 use super::{AUDIT, Database, SESSIONS_EXPIRE, installation, job_status};
 
 const PASSWORD: &str = "long enough";
@@ -158,5 +159,43 @@ fn a_job_does_not_pass_to_a_user_who_was_dropped_and_created_while_no_job_could_
         create_user(&mut admin, "CREATE", "keeper");
         run_as_admin(&cluster, "read-only off").await;
         admin.wait_for(&job_status("tick", "state"), "'failed'").await;
+    });
+}
+
+#[test]
+fn a_restored_job_keeps_its_owner_and_pauses_while_that_user_is_missing_or_suspended() {
+    run(async {
+        let (source, mut admin) = closed_cluster().await;
+        for name in ["active_one", "suspended_one"] {
+            let mut user = new_user(&source, &mut admin, name, &[READ, WRITE, INDEXES]);
+            user.repeat(name, &format!("CREATE (:{name})"), 1);
+        }
+        admin.administer("ALTER USER suspended_one SET STATUS SUSPENDED");
+        let folder = tempfile::tempdir().unwrap();
+        let store = folder.path().join("store").display().to_string();
+        run_as_admin(&source, &format!("backup create {store} --with-users")).await;
+        drop(source);
+
+        let cluster = second_cluster().await;
+        create_user(&mut Database::at(&cluster, 1, "system"), "CREATE", "admin");
+        run_as_admin(&cluster, "access --anonymous none").await;
+        run_as_admin(&cluster, &format!("restore {store}")).await;
+        let mut admin = log_in(&cluster, "admin");
+        admin.administer("ALTER DATABASE shop SET OPTION jobs 'on'");
+        let states = "SHOW JOBS YIELD name, owner, state RETURN owner, state ORDER BY name";
+        let counts = |admin: &mut Database| ["active_one", "suspended_one"].map(|name| admin.count(name));
+        let restored = counts(&mut admin);
+        admin.wait_for_turns().await;
+        assert_eq!(admin.query(states), "'active_one', 'paused'; 'suspended_one', 'paused'");
+        assert_eq!(counts(&mut admin), restored);
+
+        run_as_admin(&cluster, &format!("restore {store} --with-users")).await;
+        for _ in 0..2 {
+            admin.wait_for_more("active_one").await;
+        }
+        assert_eq!(admin.query(states), "'active_one', 'active'; 'suspended_one', 'paused'");
+        assert_eq!(admin.count("suspended_one"), restored[1]);
+        admin.administer("DROP USER active_one");
+        admin.wait_for(&job_status("active_one", "state"), "'failed'").await;
     });
 }

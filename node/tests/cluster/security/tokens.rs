@@ -274,6 +274,14 @@ fn mappings_bindings_and_keys_apply_to_open_connections() {
         run_in(admin, "system", &["DROP USER writer"]);
         assert_eq!(open.query(WHO), "'corp:ada', ['admin']");
         assert_eq!(open.query("CREATE DATABASE bank"), "");
+        // These would go on after the subject has left its group.
+        for statement in [
+            "CALL apoc.periodic.repeat('tick', 'CREATE ()', 60)",
+            "CALL apoc.periodic.submit('once', 'CREATE ()')",
+            "CALL apoc.trigger.install('neo4j', 'later', 'CREATE ()', {phase: 'afterAsync'})",
+        ] {
+            assert_eq!(open.query(statement), "Forbidden", "{statement}");
+        }
 
         open.begin();
         assert_eq!(open.query("CREATE (:Late)"), "");

@@ -83,7 +83,7 @@ fn shape(probe: Probe) -> Option<Shape> {
 fn can_search(index: &schema::Rule, probe: Probe) -> bool {
     match index.definition.kind {
         Kind::Substrings => probe.is_of_substring(),
-        Kind::Point | Kind::Range | Kind::Expiring { .. } => {
+        Kind::Point | Kind::Range | Kind::Expiring { .. } | Kind::StrictlyExpiring { .. } => {
             probe.is_of_area() && index.definition.properties.len() == 1
         }
         _ => false,

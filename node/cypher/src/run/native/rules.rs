@@ -97,7 +97,13 @@ fn index_type(kind: &Kind) -> &'static str {
         Kind::Point => "POINT",
         Kind::Search(search) if search.is_of_vectors() => "VECTOR",
         Kind::Search(_) => "FULLTEXT",
-        Kind::Range | Kind::Expiring { .. } | Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_) => "RANGE",
+        Kind::Range
+        | Kind::Expiring { .. }
+        | Kind::StrictlyExpiring { .. }
+        | Kind::Unique
+        | Kind::Key
+        | Kind::Exists
+        | Kind::Typed(_) => "RANGE",
     }
 }
 
@@ -107,7 +113,13 @@ fn provider(kind: &Kind) -> &'static str {
         Kind::Point => "point-1.0",
         Kind::Search(search) if search.is_of_vectors() => "vector-2.0",
         Kind::Search(_) => "fulltext-1.0",
-        Kind::Range | Kind::Expiring { .. } | Kind::Unique | Kind::Key | Kind::Exists | Kind::Typed(_) => "range-1.0",
+        Kind::Range
+        | Kind::Expiring { .. }
+        | Kind::StrictlyExpiring { .. }
+        | Kind::Unique
+        | Kind::Key
+        | Kind::Exists
+        | Kind::Typed(_) => "range-1.0",
     }
 }
 
@@ -125,8 +137,8 @@ fn options(kind: &Kind) -> Datum {
         ("indexProvider".to_owned(), provider(kind).into()),
     ];
     let mut options = Map::from(entries);
-    if let Kind::Expiring { after_ms } = kind {
-        options.insert("expireAfter".to_owned(), duration_text(*after_ms).into());
+    if let Some(after_ms) = kind.expires_after_ms() {
+        options.insert("expireAfter".to_owned(), duration_text(after_ms).into());
     }
     options.into()
 }
@@ -192,7 +204,7 @@ pub fn creating_statement(naming: &str, definition: &Definition) -> String {
             let (kind, config) = (index_type(kind), config_text(search));
             return format!("CREATE {kind} INDEX{naming} FOR {subject} ON {on} OPTIONS {{indexConfig: {{{config}}}}}");
         }
-        Kind::Expiring { after_ms } => {
+        Kind::Expiring { after_ms } | Kind::StrictlyExpiring { after_ms } => {
             let after = duration_text(*after_ms);
             return format!(
                 "CREATE RANGE INDEX{naming} FOR {subject} ON ({properties}) OPTIONS {{expireAfter: '{after}'}}"

@@ -11,8 +11,8 @@ use futures::future::join_all;
 use kotoba_cypher::{Cell, Counters};
 use kotoba_graph::key::DatabaseId;
 use kotoba_graph::quoting::quoted;
-use kotoba_graph::schema::{Definition, Rule};
-use kotoba_graph::value::{Properties, Value};
+use kotoba_graph::schema::{Definition, EXPIRING_MILLISECONDS, Rule};
+use kotoba_graph::value::{LocalDateTime, Properties, Value};
 use tokio::time::{Instant, sleep};
 use tracing::warn;
 
@@ -23,6 +23,9 @@ use super::{Duty, Subject};
 use crate::Gateway;
 use crate::cypher::{Failure, code};
 
+/// From this format level on, a new index with expiry is [strict](kotoba_graph::schema::Kind::StrictlyExpiring).
+pub(in crate::cypher) const LEVEL_OF_STRICT_EXPIRY: u32 = 5;
+
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// After a pass without a backlog, the leader rests at least so many times as long as it has worked.
 const REST_FACTOR: u32 = 4;
@@ -31,8 +34,8 @@ const ENTITIES_OF_A_TRANSACTION: usize = 200;
 /// One transaction at a time disturbs clients least. From this delay on, it matters more that expiry keeps up.
 const HURRY_AFTER: Duration = Duration::from_secs(60);
 const TRANSACTIONS_IN_A_HURRY: usize = 4;
-/// A smaller number is probably in seconds. As milliseconds, this one is in 1973.
-const LEAST_MILLISECONDS: i64 = 100_000_000_000;
+/// A datetime without a zone is read in the zone that reaches it last, which is UTC-12:00. It thus never expires early.
+const LATEST_ZONE_MS: i64 = 12 * 3_600 * 1_000;
 /// A turn ends after so many of its transactions have failed.
 const FAILURES_OF_A_TURN: usize = 64;
 const MAX_UNDELETABLE: usize = 1_000;
@@ -91,6 +94,8 @@ impl Gateway {
         }
         let ids = Vec::from_iter(indexes.iter().map(|(gateway, index)| (gateway.database(), index.id)));
         undeletable.retain(|id, _| ids.contains(id));
+        let unexpiring = &self.automation.shared.unexpiring;
+        unexpiring.retain(&ids);
         // Another leader may have stored a lag since the last pass.
         let (mut lags, mut has_backlog) = (None, false);
         for ((gateway, index), id) in indexes.iter().zip(ids) {
@@ -111,7 +116,11 @@ impl Gateway {
                 deleted: 0,
             };
             let outcome = self.take_turn(&mut turn, &mut lags).await;
-            turn.report(clocks, outcome.as_ref().err());
+            let remark = match &outcome {
+                Ok(()) => unexpiring.renew(gateway, index).await,
+                Err(_) => None,
+            };
+            turn.report(clocks, outcome.as_ref().err(), remark);
             has_backlog |= outcome.is_ok() && turn.has_more && turn.deleted > 0;
         }
         Ok(has_backlog)
@@ -139,21 +148,45 @@ impl Gateway {
 }
 
 fn bounds_until(last_ms: i64) -> Properties {
+    let last_local_time = LocalDateTime {
+        seconds: last_ms.saturating_sub(LATEST_ZONE_MS).div_euclid(1_000),
+        nanoseconds: 0,
+    };
     let bounds = [
-        ("firstNumber", Value::Integer(LEAST_MILLISECONDS)),
+        ("firstNumber", Value::Integer(EXPIRING_MILLISECONDS.start)),
         ("lastNumber", Value::Integer(last_ms)),
         ("lastTime", utc_time(last_ms)),
+        ("lastLocalTime", Value::LocalDateTime(last_local_time)),
     ];
     bounds.map(|(name, value)| (name.to_owned(), value)).into()
 }
 
+/// Returns the pattern that binds `e` to the entities of an index.
+pub(super) fn pattern_of(definition: &Definition) -> String {
+    let label = quoted(&definition.label);
+    if definition.of_edges {
+        format!("()-[e:{label}]->()")
+    } else {
+        format!("(e:{label})")
+    }
+}
+
+/// Returns the expression for the indexed property of `e`.
+pub(super) fn value_of(definition: &Definition) -> String {
+    format!("e.{}", quoted(&definition.properties[0]))
+}
+
 /// Returns the conditions under which the entity `e` has expired. There is one for each type of its property.
-fn conditions(definition: &Definition) -> [String; 2] {
-    let value = format!("e.{}", quoted(&definition.properties[0]));
-    [
+fn conditions(definition: &Definition) -> Vec<String> {
+    let value = value_of(definition);
+    let mut conditions = vec![
         format!("{value} <= $lastTime"),
         format!("{value} >= $firstNumber AND {value} <= $lastNumber"),
-    ]
+    ];
+    if definition.kind.has_strict_expiry() {
+        conditions.push(format!("{value} <= $lastLocalTime"));
+    }
+    conditions
 }
 
 fn milliseconds_of(value: &Value) -> Option<i64> {
@@ -161,17 +194,22 @@ fn milliseconds_of(value: &Value) -> Option<i64> {
         Value::Integer(integer) => Some(*integer),
         Value::Float(float) => Some(*float as i64),
         Value::DateTime(time) => Some(time.seconds.saturating_mul(1_000)),
+        Value::LocalDateTime(time) => Some(time.seconds.saturating_mul(1_000).saturating_add(LATEST_ZONE_MS)),
         _ => None,
     }
 }
 
 impl Turn<'_> {
-    fn report(&self, clocks: Clocks, failure: Option<&Failure>) {
+    /// `SHOW JOBS` shows the remark as the error if nothing has failed.
+    fn report(&self, clocks: Clocks, failure: Option<&Failure>, remark: Option<String>) {
         let delay = self.delay_at(clocks.median_ms);
         let of_entity = self.undeletable.values().next().map(|(_, failure)| failure);
         let subject = Subject::Expiry(self.index.id);
         self.gateway.note_run(subject, delay, failure.or(of_entity));
-        self.gateway.update_last_run(subject, |run| run.expired += self.deleted);
+        self.gateway.update_last_run(subject, |run| {
+            run.expired += self.deleted;
+            run.error = run.error.take().or(remark);
+        });
     }
 
     /// Returns the element ids for each transaction of this turn.
@@ -247,15 +285,11 @@ impl Turn<'_> {
     ///
     /// An `ORDER BY` would read all entities that have the same time, in every turn.
     async fn candidates(&mut self, condition: &str) -> Result<Vec<String>, Failure> {
-        let definition = &self.index.definition;
-        let (label, property) = (quoted(&definition.label), quoted(&definition.properties[0]));
-        let pattern = match definition.of_edges {
-            true => format!("()-[e:{label}]->()"),
-            false => format!("(e:{label})"),
-        };
+        let pattern = pattern_of(&self.index.definition);
+        let value = value_of(&self.index.definition);
         let text = format!(
             "MATCH {pattern} WHERE {condition} AND NOT elementId(e) IN $ids \
-             RETURN elementId(e), e.{property} LIMIT {}",
+             RETURN elementId(e), {value} LIMIT {}",
             self.max_candidates()
         );
         let skipped = Vec::from_iter(self.undeletable.keys().cloned());
@@ -273,7 +307,7 @@ impl Turn<'_> {
     /// Returns the number of entities that were deleted.
     async fn delete(&self, ids: &[String]) -> Result<u64, Failure> {
         let definition = &self.index.definition;
-        let [of_times, of_numbers] = conditions(definition);
+        let has_expired = conditions(definition).join(" OR ");
         let (pattern, is_indexed) = match definition.of_edges {
             true => ("()-[e]->()", "true".to_owned()),
             false => ("(e)", format!("e:{}", quoted(&definition.label))),
@@ -281,7 +315,7 @@ impl Turn<'_> {
         // The planner does not look into the CASE, so it cannot read the index instead of the ids.
         let text = format!(
             "UNWIND $ids AS id MATCH {pattern} WHERE elementId(e) = id \
-             AND CASE WHEN {is_indexed} THEN {of_times} OR {of_numbers} END DETACH DELETE e"
+             AND CASE WHEN {is_indexed} THEN {has_expired} END DETACH DELETE e"
         );
         let (_, counters) = self.perform(text, ids).await?;
         Ok(match definition.of_edges {

@@ -127,7 +127,8 @@ impl Gateway {
                 let id = (gateway.database(), job.id);
                 let schedule = schedules.entry(id).or_insert(before.remove(&id).unwrap_or_default());
                 let is_gone = |owner: &String| !self.schemas.catalogue().access.users.contains_key(owner);
-                if schedule.end.is_none() && job.owner.as_ref().is_some_and(is_gone) {
+                // The owner of an inherited job may still be restored or created.
+                if schedule.end.is_none() && !job.is_inherited && job.owner.as_ref().is_some_and(is_gone) {
                     schedule.end = Some(JobEnd::Failed(OWNER_IS_GONE.to_owned()));
                     schedule.not_before_ms = 0;
                 }
@@ -162,18 +163,26 @@ impl Gateway {
     pub(super) fn why_job_is_paused(&self, schema: &Schema, job: &Job) -> Option<String> {
         self.why_paused(schema).or_else(|| {
             let owner = job.owner.as_ref()?;
-            let may_write = may_write_to(&self.schemas.catalogue().access, owner, &self.name);
+            let access = &self.schemas.catalogue().access;
+            if !access.users.contains_key(owner) {
+                return Some("its creator is no user of this cluster: create that user, or the job, again".to_owned());
+            }
+            let may_write = may_write_to(access, owner, &self.name);
             (!may_write).then(|| "its creator is suspended, or may not write to this database".to_owned())
         })
     }
 
     /// Ends the jobs of a user in all databases, so that a new user with the same name does not get them.
+    ///
+    /// An inherited job whose owner is missing waits for a user of that name, so it is not ended.
     pub async fn end_jobs_of(self: &Arc<Self>, user: &str) -> Result<(), Failure> {
         let catalogue = self.schemas.catalogue();
         let others = catalogue.databases.existing();
         let others = others.filter_map(|(number, _)| self.other_database(number).ok());
+        let exists = catalogue.access.users.contains_key(user);
         for gateway in Vec::from_iter(others.chain([self.clone()])) {
-            let is_owned = |job: &Job| job.end.is_none() && job.owner.as_deref() == Some(user);
+            let is_owned =
+                |job: &Job| job.end.is_none() && job.owner.as_deref() == Some(user) && (exists || !job.is_inherited);
             let schema = gateway.schemas.get();
             if schema.is_ok_and(|schema| schema.newest.automation.jobs.values().any(is_owned)) {
                 let end = JobEnd::Failed(OWNER_IS_GONE.to_owned());
@@ -205,6 +214,9 @@ impl Candidate {
         if let Some(end) = &self.schedule.end {
             outcome = self.gateway.end_jobs(|job| job.id == id, end).await;
         }
+        if self.job.is_inherited && self.schedule.last_due_ms.is_some() && self.schedule.end.is_none() {
+            outcome = outcome.and(self.adopt().await);
+        }
         // A job that takes longer than its period queues behind those that have become due meanwhile.
         let ended_ms = now_ms + began.elapsed().as_millis() as u64;
         let rest_ms = if outcome.is_ok() && self.schedule.end.is_none() {
@@ -214,6 +226,18 @@ impl Candidate {
         };
         self.schedule.not_before_ms = self.schedule.not_before_ms.max(ended_ms + rest_ms);
         ((self.gateway.database(), id), self.schedule)
+    }
+
+    /// Notes that an inherited job has run here. From then on it ends when its owner is dropped.
+    async fn adopt(&self) -> Result<(), Failure> {
+        let change = |schema: &mut Schema| {
+            let mut automation = schema.automation.clone();
+            for job in automation.jobs.values_mut().filter(|job| job.id == self.job.id) {
+                job.is_inherited = false;
+            }
+            schema.set_automation(automation);
+        };
+        Ok(self.gateway.schemas.change(change).await?)
     }
 
     /// Fails if the same due time should be tried again.

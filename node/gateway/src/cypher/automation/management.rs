@@ -6,7 +6,7 @@ use kotoba_cypher::{AutomationRequest, ErrorKind, NewJob, Plan, TriggerRequest, 
 use kotoba_graph::limits::shortened;
 use kotoba_graph::schema::{Automation, Job, MAX_JOBS, MAX_TRIGGERS, Phase, Schema, Trigger};
 use kotoba_graph::value::Properties;
-use kotoba_state::meta::{Actions, LEVEL_OF_TENANTS, SYSTEM_DATABASE, normal_database_name};
+use kotoba_state::meta::{Actions, LEVEL_OF_TENANTS, SYSTEM_DATABASE, check_user_name, normal_database_name};
 
 use super::after::is_given_to_triggers;
 use super::duty::may_write_to;
@@ -65,9 +65,10 @@ impl Gateway {
             let message = "a job cannot be created under impersonation: log in as the user who is to own it";
             return Err(Failure::new(code::FORBIDDEN, message));
         }
+        refuse_token(rights, "a job")?;
         self.plan_stored(client, &new.statement.text, &new.statement.parameters())
             .await?;
-        // The rights of a token or of the anonymous role cannot be looked up later.
+        // The rights of the anonymous role cannot be looked up later.
         let access = &self.schemas.catalogue().access;
         let user = rights.user().map(|user| user.name);
         let job = Job {
@@ -227,8 +228,27 @@ async fn open_for_triggers(name: &str, request: &TriggerRequest, rights: &dyn Ri
     if !is_list && !rights.is_admin() {
         return Err(Failure::new(code::FORBIDDEN, "changing a trigger needs the role admin"));
     }
+    if let TriggerRequest::Install {
+        phase: Some(Phase::AfterAsync),
+        ..
+    } = request
+    {
+        refuse_token(rights, "a trigger of the phase afterAsync")?;
+    }
     rights.require(name, if is_list { Actions::READING } else { Actions::WRITING })?;
     rights.default_gateway()?.open_database(name).await
+}
+
+/// Refuses a token that is bound to no user. No member learns when its subject leaves a group, so its work could not be stopped.
+fn refuse_token(rights: &dyn Rights, what: &str) -> Result<(), Failure> {
+    // Such a client is called ISSUER:SUBJECT, which is no valid name of a user.
+    if rights.user().is_none_or(|user| check_user_name(&user.name).is_ok()) {
+        return Ok(());
+    }
+    let message = format!(
+        "{what} would outlast the rights of this token: log in as a user, or bind the token to one with `kotoba issuer set --bind`"
+    );
+    Err(Failure::new(code::FORBIDDEN, message))
 }
 
 /// Returns the text of the audit log for a request that changes something.

@@ -11,6 +11,7 @@ mod jobs;
 mod listing;
 mod management;
 mod runs;
+mod unexpiring;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -23,9 +24,11 @@ pub(super) use self::after::{Committed, trigger_parameters};
 pub(crate) use self::clocks::Observed;
 use self::duty::DutyRights;
 pub(super) use self::duty::{Duty, only_its_graph};
+pub(super) use self::expiry::LEVEL_OF_STRICT_EXPIRY;
 pub(super) use self::management::describe_change;
 pub(super) use self::runs::Subject;
 pub use self::runs::{LastRun, ReportedRun};
+pub use self::unexpiring::unexpiring_finding;
 use super::{Failure, Options, Session, Statement, Summary};
 use crate::Gateway;
 use crate::admission::Client;
@@ -47,6 +50,7 @@ pub struct AutomationState {
 struct SharedState {
     queue: after::Queue,
     connections: AtomicU64,
+    unexpiring: unexpiring::Counts,
 }
 
 impl AutomationState {

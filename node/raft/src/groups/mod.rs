@@ -445,12 +445,17 @@ impl Inner {
     async fn start(&self, key: ReplicaKey, machine: Arc<dyn StateMachine>, weight: usize) -> Result<Group, StartError> {
         let config = self.settings.of(key.group).config(&self.cluster_id);
         let config = config.map_err(|error| StartError::Settings(error.to_string()))?;
-        let log = self.open_replica_log(key).await?;
+        let mut log = self.open_replica_log(key).await?;
         let lease = self.settings.of(key.group).lease();
         let votes_from = log.has_voted().then(|| Instant::now() + lease);
         let state = self
             .open_state(key, machine, log.clone(), self.file_settings(weight))
             .await?;
+        let purged = log.purge_if_behind(state.applied().log_id).await;
+        purged.map_err(|error| StartError::Raft {
+            key,
+            reason: error.to_string(),
+        })?;
         let parts = Parts {
             key,
             config,

@@ -209,6 +209,17 @@ impl ReplicaLogHandle {
         Ok(true)
     }
 
+    /// Purges the whole log if it ends before the last entry that the durable state has applied.
+    ///
+    /// A crash after the installation of a snapshot leaves such a log. openraft 0.10.2 compares the terms first, and so keeps
+    /// the log if its last entry is an uncommitted one of a higher term.
+    pub async fn purge_if_behind(&mut self, applied: Option<LogId>) -> io::Result<()> {
+        match applied {
+            Some(applied) if self.last_index() < Some(applied.index()) => self.purge(applied).await,
+            Some(_) | None => Ok(()),
+        }
+    }
+
     /// Of the last entry; of the last that went, where none is here.
     pub fn last_index(&self) -> Option<u64> {
         lock(&self.log.state).index.last().map(|log_id| log_id.index())

@@ -92,3 +92,42 @@ async fn crash_image_keeps_everything(settings: kotoba_raft::Settings) {
     assert!(all(&group.view().unwrap()) == before, "an acknowledged write is lost");
     reopened.stop().await;
 }
+
+/// A follower has such a log if it crashes after it has installed a snapshot, and its uncommitted entries have a higher term.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_log_that_ends_before_its_state_is_purged_even_if_it_has_a_higher_term() {
+    let member = MemberId(1);
+    let mut cluster = Cluster::of(1).await;
+    cluster.stop(member).await;
+    let directory = cluster.path(member);
+    let origin = directory.with_extension("origin");
+    copy(&directory, &origin);
+
+    // Each start raises the term, and adds one entry.
+    for _ in 0..3 {
+        cluster.start(member).await;
+        cluster.start_replica(member).await;
+        cluster.leader().await;
+        cluster.stop(member).await;
+    }
+    let short = directory.with_extension("short");
+    std::fs::rename(&directory, &short).unwrap();
+
+    // Another history from the same origin has a lower term, and more entries. Its state gets the short log.
+    std::fs::rename(&origin, &directory).unwrap();
+    cluster.start(member).await;
+    cluster.start_replica(member).await;
+    cluster.fill("before", 50).await;
+    cluster.stop(member).await;
+    std::fs::remove_dir_all(directory.join("log")).unwrap();
+    copy(&short.join("log"), &directory.join("log"));
+
+    // The second start finds the log that the first has left.
+    for (round, keys) in [("first", 51), ("second", 52)] {
+        cluster.start(member).await;
+        let group = cluster.start_replica(member).await;
+        cluster.fill(round, 1).await;
+        assert_eq!(all(&group.view().unwrap()).len(), keys);
+        cluster.stop(member).await;
+    }
+}

@@ -20,6 +20,7 @@ mod retrying_file;
 mod seconds;
 mod settings;
 mod store;
+mod suspensions;
 mod transport;
 mod types;
 
@@ -41,4 +42,5 @@ pub use log::{LogPosition, LogPositions};
 pub use seconds::Seconds;
 pub use settings::{GroupSettings, MAX_PROPOSAL_BYTES, Settings};
 pub use store::StateView;
+pub use suspensions::Suspensions;
 pub use transport::{LinkFilter, PeerAddresses, RaftEndpoint, peer_server};

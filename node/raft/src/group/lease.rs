@@ -12,6 +12,7 @@ use openraft::metrics::RaftMetrics;
 use openraft::type_config::TypeConfigExt;
 use openraft::type_config::alias::WatchReceiverOf;
 
+use crate::suspensions::Suspensions;
 use crate::types::{LogId, TypeConfig};
 
 type Metrics = RaftMetrics<TypeConfig>;
@@ -20,6 +21,7 @@ pub struct Lease {
     reports: WatchReceiverOf<TypeConfig, Metrics>,
     /// The last term in which this replica was asked to hand over or to leave; 0 for none, as no leader has that.
     handed_over: AtomicU64,
+    suspensions: Suspensions,
 }
 
 impl Lease {
@@ -27,6 +29,7 @@ impl Lease {
         Lease {
             reports,
             handed_over: AtomicU64::new(0),
+            suspensions: Suspensions::default(),
         }
     }
 
@@ -35,11 +38,22 @@ impl Lease {
         self.handed_over.fetch_max(term, Ordering::SeqCst);
     }
 
-    /// Whether another replica may lead although this one has a fresh majority: it was asked to hand over or to leave, or it
-    /// leads a group that it does not vote in.
+    /// Whether another replica may lead although this one has a fresh majority: it was asked to hand over or to leave, it
+    /// leads a group that it does not vote in, or its machine was suspended.
     pub fn is_void(&self) -> bool {
         let reports = self.reports.borrow_watched();
-        !votes(&reports) || self.handed_over.load(Ordering::SeqCst) >= reports.vote.leader_id.term
+        !votes(&reports)
+            || self.handed_over.load(Ordering::SeqCst) >= reports.vote.leader_id.term
+            || self.has_been_suspended(&reports)
+    }
+
+    /// Returns whether the machine has been suspended since it sent the last message that a majority has answered.
+    fn has_been_suspended(&self, reports: &Metrics) -> bool {
+        let acked = reports.last_quorum_acked.map(|acked| acked.into_inner());
+        let Some(awake_for) = self.suspensions.last_resume().map(|resumed| resumed.elapsed()) else {
+            return false;
+        };
+        acked.is_none_or(|acked| acked + awake_for <= TypeConfig::now())
     }
 
     /// Whether a majority answered this leader within `used`, and an entry of its own term is applied: then so is all that
@@ -52,7 +66,8 @@ impl Lease {
         let is_fresh = || {
             let acked = reports.last_quorum_acked.map(|acked| acked.into_inner());
             let now = TypeConfig::now();
-            acked.is_some_and(|acked| now < acked + used) || has_no_other_voter(&reports)
+            let is_recent = acked.is_some_and(|acked| now < acked + used);
+            (is_recent && !self.has_been_suspended(&reports)) || has_no_other_voter(&reports)
         };
         // In this order: a leader that handed over after the look at the clock did lead then.
         leads && votes(&reports) && has_own_entry && is_fresh() && self.handed_over.load(Ordering::SeqCst) < term
@@ -114,6 +129,18 @@ mod tests {
         assert!(lease.covers(entry_of(TERM), USED));
         tokio::time::advance(USED).await;
         assert!(!lease.covers(entry_of(TERM), USED));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_leader_whose_machine_was_suspended_is_covered_only_by_a_later_answer() {
+        let mut lease = lease(|_| {});
+        lease.suspensions.simulate(Duration::from_secs(1));
+        assert!(!lease.covers(entry_of(TERM), USED));
+        assert!(lease.is_void());
+        tokio::time::advance(Duration::from_millis(1)).await;
+        lease.reports = self::lease(|_| {}).reports;
+        assert!(lease.covers(entry_of(TERM), USED));
+        assert!(!lease.is_void());
     }
 
     #[tokio::test(start_paused = true)]

@@ -38,8 +38,8 @@ impl Group {
 
     /// As [`Group::read_barrier`], without a question where a majority has answered this leader within its lease: none of them
     /// votes for another one before that is over. What is decided by the clocks of members is the age of a read alone: their
-    /// rates must not differ by more than the lease is longer than what is used of it, and a machine that is halted with its
-    /// clock may answer with what was true before.
+    /// rates must not differ by more than the lease is longer than what is used of it, and a machine that is halted with all
+    /// its clocks may answer with what was true before.
     pub async fn lease_barrier(&self) -> Result<(), BarrierError> {
         if !self.inner.settings.lease_reads || self.inner.lease.is_void() {
             return self.read_barrier().await;

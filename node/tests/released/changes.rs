@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::archive::released_program;
 use crate::cluster::{Cluster, MEMBERS, has_blocks};
-use crate::releases::{FOURTH, THIRD, this_build};
+use crate::releases::{FIFTH, FOURTH, THIRD, this_build};
 use crate::{documents, shop, upgrade};
 
 #[test]
@@ -21,8 +21,13 @@ fn an_archive_of_the_fourth_release_is_restored_to_a_timestamp_and_continued() {
 }
 
 #[test]
-fn an_archive_spans_the_upgrade_from_the_third_release_and_has_the_exact_schema_after_it() {
-    archive_spans_the_upgrade(THIRD, Graph::Documents);
+fn an_archive_of_the_fifth_release_is_restored_to_a_timestamp_and_continued() {
+    archive_is_restored_and_continued(FIFTH, Graph::DocumentsAndShop);
+}
+
+#[test]
+fn an_archive_spans_the_upgrade_from_the_fifth_release_and_has_the_exact_schema_after_it() {
+    archive_spans_the_upgrade(FIFTH, Graph::DocumentsAndShop);
 }
 
 #[test]
@@ -31,8 +36,8 @@ fn an_archive_spans_the_upgrade_from_the_fourth_release_and_has_the_exact_schema
 }
 
 #[test]
-fn this_build_follows_a_cluster_of_the_third_release() {
-    this_build_follows(THIRD, Graph::Documents);
+fn this_build_follows_a_cluster_of_the_fifth_release() {
+    this_build_follows(FIFTH, Graph::DocumentsAndShop);
 }
 
 #[test]
@@ -41,8 +46,8 @@ fn this_build_follows_a_cluster_of_the_fourth_release() {
 }
 
 #[test]
-fn the_third_release_follows_this_build_until_the_upgrade_is_finished() {
-    release_follows(THIRD, Graph::Documents);
+fn the_fifth_release_follows_this_build_until_the_upgrade_is_finished() {
+    release_follows(FIFTH, Graph::DocumentsAndShop);
 }
 
 #[test]
@@ -117,7 +122,6 @@ fn archive_spans_the_upgrade(release: &str, graph: Graph) {
         let folder = tempfile::tempdir().unwrap();
         let store = folder.path().to_str().unwrap();
         let mut source = backed_up_source(&released.path, graph, store).await;
-        // Members of the third release cannot check constraints, which must not fail the command.
         source.ask(&this_build(), &["index", "check"]).await;
         graph.add_batch(&source, 2).await;
         for at in 0..MEMBERS {

@@ -6,11 +6,12 @@ use kotoba_harness::member::binary;
 
 use crate::lists::program_of;
 
-/// The commits of 0.1.0 to 0.4.0, which have the format levels 0 to 3.
+/// The commits of 0.1.0 to 0.5.0, which have the format levels 0 to 4.
 pub const FIRST: &str = "f78aa4f";
 pub const SECOND: &str = "fb0dd75";
 pub const THIRD: &str = "8aa8fc0d";
 pub const FOURTH: &str = "fb35b765";
+pub const FIFTH: &str = "763f61c0";
 
 /// A folder beside this file for each release.
 pub fn folder() -> PathBuf {

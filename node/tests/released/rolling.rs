@@ -3,14 +3,14 @@
 
 use std::path::Path;
 
-use kotoba_harness::wait::{run, until};
+use kotoba_harness::wait::{ensure, run, until};
 use kotoba_proto::{Credentials, KotobaCluster};
 use kotoba_state::meta::LEVEL;
 
 use crate::archive::released_program;
 use crate::clients::{Clients, Content, Written};
 use crate::cluster::{Cluster, MEMBERS, has_blocks, healthy};
-use crate::releases::{FOURTH, THIRD, this_build};
+use crate::releases::{FIFTH, FOURTH, this_build};
 use crate::upgrade::{INDEX, assert_indexed, await_window, back_up, finish_with_large_values};
 use crate::{documents, shop};
 
@@ -18,66 +18,78 @@ use crate::{documents, shop};
 const CLERK: &str = "clerk";
 /// Each of these users gets a database of the same name while the members run different builds.
 const TENANTS: [&str; 2] = ["bakery", "brewery"];
+const AUTOMATION: &str = "CREATE INDEX FOR (p:Pass) ON (p.end) OPTIONS {expireAfter: 'PT0S'};
+    CALL apoc.periodic.repeat('chores', 'MATCH (c:Chore) DELETE c', 2)";
 
 #[test]
-fn members_of_level_2_are_rolled_to_this_build_and_back_and_finished_under_a_writer_and_splits() {
-    let Some(released) = released_program(THIRD) else {
+fn members_of_level_4_are_rolled_to_this_build_and_back_and_finished_under_a_writer_and_splits() {
+    let Some(released) = released_program(FIFTH) else {
         return;
     };
     run(async {
         let mut cluster = Cluster::recording(&released.path).await;
+        cluster.require_login().await;
         cluster.rows(INDEX).await.unwrap();
+        cluster.rows(AUTOMATION).await.unwrap();
         documents::create_schema(&cluster).await;
         documents::add_batch(&cluster, 1).await;
         let clients = Clients::start(|| cluster.client(), Content::Number, Written::default());
-        // The partitions are split while the release has the majority, and again while this build has it.
+        // Partitions and users change while the release has the majority, and again while this build has it.
         for (at, partitions, batch) in [(0, "4", 2), (1, "8", 3)] {
             cluster.replace(at, &this_build()).await;
             split(&cluster, partitions).await;
+            assert_new_user_writes(&cluster, TENANTS[at]).await;
             documents::add_batch(&cluster, batch).await;
             documents::assert_batches(&cluster, batch).await;
             clients.progress().await;
         }
         cluster.replace(2, &this_build()).await;
-        await_window(&cluster, 2).await;
+        await_window(&cluster, 4).await;
         documents::add_batch(&cluster, 4).await;
-        let german = "CREATE FULLTEXT INDEX german FOR (d:Document) ON EACH [d.title] \
-                      OPTIONS {indexConfig: {`fulltext.analyzer`: 'german'}}";
-        let of_level_3 = [
-            german,
-            "CREATE VECTOR INDEX FOR (t:Typed) ON t.e OPTIONS {indexConfig: {`vector.quantization.type`: 'none'}}",
-            "CREATE DATABASE shop",
-            "CREATE ROLE clerk",
-            "CREATE (:Typed {e: vector([1], 1, INT8)})",
-            "CREATE (:Typed {ids: [uuid()]})",
-        ];
-        for statement in of_level_3 {
-            let refusal = cluster.rows(statement).await.unwrap_err();
-            assert!(refusal.contains("until the upgrade is finished"), "{refusal}");
-        }
+        let store = tempfile::tempdir().unwrap();
+        back_up(&cluster, store.path()).await;
         roll(&mut cluster, &released.path, &clients).await;
         documents::assert_batches(&cluster, 4).await;
+        let store = store.path().to_str().unwrap();
+        cluster.ask(&released.path, &["backup", "verify", store]).await;
 
         roll(&mut cluster, &this_build(), &clients).await;
-        await_window(&cluster, 2).await;
+        await_window(&cluster, 4).await;
         finish_with_large_values(&cluster).await;
         let written = clients.end().await;
         written.assert_stored(&cluster.client()).await;
         assert_indexed(&cluster, "neo4j", &written).await;
-        for statement in of_level_3.into_iter().chain(["USE shop CREATE (:Row)"]) {
-            cluster.rows(statement).await.unwrap();
-        }
+        assert_recorded(&cluster, "neo4j", &written).await;
         documents::assert_batches(&cluster, 4).await;
         documents::assert_constraints(&cluster).await;
-        let components = format!("{:?}", cluster.rows("CALL dbms.components()").await.unwrap());
-        assert!(
-            components.contains("5.26.0") && !components.contains("Cypher"),
-            "{components}"
-        );
-        assert_recorded(&cluster, "neo4j", &written).await;
+        assert_new_user_writes(&cluster, CLERK).await;
+        assert_automation_continues(&cluster).await;
         let said = cluster.refused(0, &released.path).await;
         assert!(said.contains(&format!("has format level {LEVEL}")), "{said}");
     });
+}
+
+/// Checks on each member that a cluster of the fifth release keeps its default role for new users.
+async fn assert_new_user_writes(cluster: &Cluster, name: &str) {
+    let create = format!("CREATE USER {name} SET PASSWORD '{}'", shop::PASSWORD);
+    cluster.rows(&create).await.unwrap();
+    for at in 0..MEMBERS {
+        let user = cluster.client_of(at, shop::login(name));
+        until("a member that knows the user", || cypher(&user, "MERGE (:Sign)")).await;
+    }
+}
+
+/// Checks the index and the job of [`AUTOMATION`]. The release has promised that a time without a zone does not expire.
+async fn assert_automation_continues(cluster: &Cluster) {
+    let create = "CREATE (:Pass {end: datetime('2020-01-01')}), (:Pass {end: localdatetime('2020-01-01')}), (:Chore)";
+    cluster.rows(create).await.unwrap();
+    until("an expired pass and a finished chore", || async {
+        let left = cluster
+            .rows("MATCH (n:Pass|Chore) RETURN n.end IS :: LOCAL DATETIME NOT NULL AS local")
+            .await?;
+        ensure(left == [serde_json::json!({"local": true})], || format!("{left:?}"))
+    })
+    .await;
 }
 
 #[test]

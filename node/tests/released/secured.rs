@@ -17,7 +17,7 @@ use tokio::net::TcpSocket;
 
 use crate::archive::unpack;
 use crate::http::TYPED;
-use crate::releases::{FOURTH, SECOND, THIRD, folder, text, this_build};
+use crate::releases::{FIFTH, FOURTH, SECOND, THIRD, folder, text, this_build};
 use crate::stored::Addresses;
 
 const DEFAULT_DATABASE: &str = "neo4j";
@@ -83,6 +83,11 @@ fn split_members_of_the_third_release_answer_search_and_admit_as_they_did() {
 #[test]
 fn members_of_the_fourth_release_answer_from_blocks_and_keep_their_databases_and_roles() {
     members_answer_and_admit(FOURTH);
+}
+
+#[test]
+fn merged_members_of_the_fifth_release_answer_with_large_values_jobs_and_triggers() {
+    members_answer_and_admit(FIFTH);
 }
 
 fn members_answer_and_admit(release: &str) {
@@ -161,6 +166,16 @@ fn the_backup_of_the_fourth_release_is_restored() {
 #[test]
 fn the_export_of_the_fourth_release_is_loaded() {
     read_into_a_new_cluster(FOURTH, "load", "export");
+}
+
+#[test]
+fn the_backup_of_the_fifth_release_is_restored() {
+    read_into_a_new_cluster(FIFTH, "restore", "backup");
+}
+
+#[test]
+fn the_export_of_the_fifth_release_is_loaded() {
+    read_into_a_new_cluster(FIFTH, "load", "export");
 }
 
 fn read_into_a_new_cluster(release: &str, command: &str, source: &str) {

@@ -15,7 +15,7 @@ const SCHEMA: [&str; 5] = [
      {`vector.dimensions`: 2, `vector.similarity_function`: 'euclidean', `vector.quantization.type`: 'none'}}",
     "USE shop CALL db.awaitIndexes()",
 ];
-const PASSWORD: &str = "a password for tests";
+pub const PASSWORD: &str = "a password for tests";
 
 pub async fn create_schema(cluster: &Cluster) {
     for statement in SCHEMA {

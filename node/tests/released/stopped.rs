@@ -9,7 +9,8 @@ use kotoba_state::meta::LEVEL;
 use crate::archive::released_program;
 use crate::clients::{Clients, Content, Written};
 use crate::cluster::Cluster;
-use crate::releases::{FIRST, SECOND, this_build};
+use crate::documents;
+use crate::releases::{FIRST, SECOND, THIRD, this_build};
 use crate::upgrade::{INDEX, assert_indexed, await_window, back_up, finish_with_large_values};
 
 #[test]
@@ -81,6 +82,51 @@ fn members_of_level_1_are_stopped_for_an_upgrade_a_rollback_and_a_finished_upgra
         restored.ask(&released.path, &restore).await;
         backed_up.assert_stored(&restored.client()).await;
         assert_eq!(restored.client().count(find_nodes("Chunk", [])).await.unwrap(), 1);
+    });
+}
+
+#[test]
+fn members_of_level_2_are_stopped_for_an_upgrade_a_rollback_and_a_finished_upgrade() {
+    let Some(released) = released_program(THIRD) else {
+        return;
+    };
+    run(async {
+        let mut cluster = Cluster::recording(&released.path).await;
+        cluster.rows(INDEX).await.unwrap();
+        documents::create_schema(&cluster).await;
+        documents::add_batch(&cluster, 1).await;
+        let written = switch(&mut cluster, &this_build(), Written::default()).await;
+        await_window(&cluster, 2).await;
+        documents::add_batch(&cluster, 2).await;
+        let of_level_3 = [
+            "CREATE FULLTEXT INDEX german FOR (d:Document) ON EACH [d.title] \
+             OPTIONS {indexConfig: {`fulltext.analyzer`: 'german'}}",
+            "CREATE VECTOR INDEX FOR (t:Typed) ON t.e OPTIONS {indexConfig: {`vector.quantization.type`: 'none'}}",
+            "CREATE DATABASE shop",
+            "CREATE ROLE clerk",
+            "CREATE (:Typed {e: vector([1], 1, INT8)})",
+            "CREATE (:Typed {ids: [uuid()]})",
+        ];
+        for statement in of_level_3 {
+            let refusal = cluster.rows(statement).await.unwrap_err();
+            assert!(refusal.contains("until the upgrade is finished"), "{refusal}");
+        }
+        let written = switch(&mut cluster, &released.path, written).await;
+        documents::assert_batches(&cluster, 2).await;
+
+        upgrade_for_good(&mut cluster, 2, written).await;
+        for statement in of_level_3.into_iter().chain(["USE shop CREATE (:Row)"]) {
+            cluster.rows(statement).await.unwrap();
+        }
+        documents::assert_batches(&cluster, 2).await;
+        documents::assert_constraints(&cluster).await;
+        let components = format!("{:?}", cluster.rows("CALL dbms.components()").await.unwrap());
+        assert!(
+            components.contains("5.26.0") && !components.contains("Cypher"),
+            "{components}"
+        );
+        let said = cluster.refused(0, &released.path).await;
+        assert!(said.contains(&format!("has format level {LEVEL}")), "{said}");
     });
 }
 

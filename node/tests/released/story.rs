@@ -13,8 +13,8 @@ use serde::{Deserialize, Serialize};
 const PEOPLE: usize = 24;
 const PAIRS: usize = 16;
 const DATABASE: &str = "shop";
-/// These statements put the commands and values of format level 3 into the logs.
-const DATABASES_AND_ROLES: [&str; 13] = [
+/// These statements put the commands and values of the format levels 3 and 4 into the logs.
+const DATABASES_AND_ROLES: [&str; 18] = [
     "CREATE DATABASE shop",
     "CREATE DATABASE former",
     "USE former CREATE (:Product)-[:LIKE]->(:Product)",
@@ -30,6 +30,11 @@ const DATABASES_AND_ROLES: [&str; 13] = [
     "GRANT ACCESS ON DATABASE former TO clerk",
     "DENY WRITE ON GRAPH shop TO clerk",
     "DROP DATABASE former",
+    "GRANT IMPERSONATE (*) ON DBMS TO clerk",
+    "USE shop CREATE (:Leaflet {text: reduce(text = '', n IN range(1, 1000) | text + toString(n))})",
+    "USE shop CREATE INDEX FOR (o:Offer) ON (o.end) OPTIONS {expireAfter: 'P1D'}",
+    "USE shop CALL apoc.periodic.repeat('tidy', 'MATCH (o:Offer) DELETE o', 86400)",
+    "USE shop CALL apoc.trigger.install('shop', 'stamp', 'UNWIND $assignedLabels.Offer AS o SET o.isNew = true', {phase: 'before'})",
 ];
 
 /// What has to be known to ask for it again.

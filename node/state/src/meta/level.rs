@@ -6,7 +6,8 @@
 //! | 1 | the commands `RaiseLevel` and `SetSchema` with their rows; keys of indexes; cursors with a checksum; holds and restores; users |
 //! | 2 | the commands `AnnounceAddresses`, `SetScale`, `InitializeScale`, `Plan`, `SetRegions`, `SetZone` and `JoinAsReadReplica`, with their rows; the change `AddUsers`; advisory locks; the command `Stage`; the call `RunFragment`; the timeline, change rows, and the commands for streams, followers and read-only clusters; splits |
 //! | 3 | vote requests that name the leader of a transfer; the history of the schema, and batches that say so; latched keys beside a read index; read indexes beside timestamps; the commands `Batch` and `GatherLeaders`, with its row; copies of the markers of indexes; backups in more ranges than the founding partitions; the request `Fetch`, and written keys beside a read index; state files of blocks, the command `NoteBlocks` with its row, and records without content ids; the command `Database` and the changes of roles and issuers, with their rows, and the keys of databases; the command `ChooseProjectionHost` with its row, and the call `AskProjectionHost`; vectors and UUIDs as values; the command `NoteFoundingLevel` with its row |
-//! | 4 | the partition command `Purge`, and the phase `Purging` of a database with its command; the command `SetLocation` with its rows; merges, and splits into more than two partitions, with their commands, requests and row; large values beside their records; schemas with options, expiry, jobs and triggers; drops that keep denials; the options of issuers with their changes and row, and keys of P-384 and Ed25519; further analyzers; the keys of authors with their change rows, and the request `LastChange`; the privilege `IMPERSONATE`. This level is not released, so every new format belongs to it |
+//! | 4 | the partition command `Purge`, and the phase `Purging` of a database with its command; the command `SetLocation` with its rows; merges, and splits into more than two partitions, with their commands, requests and row; large values beside their records; schemas with options, expiry, jobs and triggers; drops that keep denials; the options of issuers with their changes and row, and keys of P-384 and Ed25519; further analyzers; the keys of authors with their change rows, and the request `LastChange`; the privilege `IMPERSONATE` |
+//! | 5 | the command `FoundAccess`. This level is not released, so every new format belongs to it |
 
 use std::collections::BTreeSet;
 
@@ -18,7 +19,7 @@ use super::command::Answer;
 use crate::ids::MemberId;
 
 /// This build reads all levels up to this one.
-pub const LEVEL: u32 = 4;
+pub const LEVEL: u32 = 5;
 pub const LEVEL_OF_ACCESS: u32 = 1;
 pub const LEVEL_OF_BACKUPS: u32 = 1;
 pub const LEVEL_OF_INDEXES: u32 = 1;
@@ -88,6 +89,10 @@ pub const LEVEL_OF_PROJECTIONS: u32 = 3;
 pub const LEVEL_OF_VECTORS: u32 = 3;
 /// A cluster that is founded at this level reports a version of Neo4j that has Cypher 25.
 pub const LEVEL_OF_CYPHER_25: u32 = 3;
+/// In a cluster that is founded at this level, a new user has no role until one is granted.
+pub const LEVEL_OF_USERS_WITHOUT_ROLES: u32 = 5;
+/// The founding can store a policy and a first user.
+pub const LEVEL_OF_CLOSED_FOUNDING: u32 = 5;
 
 /// The definitions of indexes and constraints, in the graph's own form.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

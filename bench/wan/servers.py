@@ -63,7 +63,7 @@ class Kotoba:
     def start(self, region: str, number: int = 1, *flags: str) -> None:
         address = host(region, number)
         peers = ",".join(f"{host(other, 1)}:7600" for other in ORDER)
-        command = [self._binary, "serve", "--region", region, "--address", f"{address}:7600", "--peers", peers]
+        command = [self._binary, "serve", "--region", region, "--address", f"{address}:7600", "--peers", peers, "--open"]
         self._servers.start(region, address, [*command, "--data-dir", str(self._servers.folder / address), *flags])
 
     def kill(self, region: str) -> None:

@@ -10,14 +10,15 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use kotoba_proto::{ClusterError, KotobaCluster as Client, Options};
+use kotoba_proto::tls::Files;
+use kotoba_proto::{ClusterError, Credentials, KotobaCluster as Client, Options};
 use kotoba_state::placement::{MAX_PARTITIONS, MAX_REPLICATION_FACTOR};
 use tokio::runtime::Handle;
 use tokio::time::sleep;
 
 use crate::config::{Config, Founding, Impossible, ListenSettings, Place, Settings, SettingsError};
-use crate::member::Process;
 use crate::member::directory::Directory;
+use crate::member::{Process, first_access};
 use crate::run::Member;
 
 /// Between two looks at whether the member serves.
@@ -174,6 +175,7 @@ fn member_config(node_id: &NodeId, config: ClusterConfig, address: SocketAddr) -
         replication_factor: config.replication_factor,
         partition_count: config.partition_count,
         alone: peers.is_empty(),
+        ..Founding::default()
     };
     check(&founding)?;
     Ok(Config {
@@ -212,7 +214,10 @@ async fn wait_until_ready(process: &Process, name: &NodeId, within: Duration) ->
                 reason: process.fatal().unwrap_or_default(),
             });
         }
-        if Instant::now() >= deadline {
+        let cannot_found = process.config.founding.alone
+            && process.assignment().is_none()
+            && first_access::check_founder(process).is_err();
+        if cannot_found || Instant::now() >= deadline {
             return Err(StartError::NotReady {
                 name: name.clone(),
                 within,
@@ -227,10 +232,21 @@ async fn wait_until_ready(process: &Process, name: &NodeId, within: Duration) ->
 fn what_is_missing(process: &Process, missing: String) -> String {
     match process.assignment() {
         Some(_) => missing,
-        None => format!(
-            "no cluster yet; for the first start all of its peers have to be up: {}",
-            process.config.peers.join(", ")
-        ),
+        None => first_access::check_founder(process).err().unwrap_or_else(|| {
+            format!(
+                "no cluster yet; for the first start all of its peers have to be up: {}",
+                process.config.peers.join(", ")
+            )
+        }),
+    }
+}
+
+/// Returns the login of a member in this process, which has all rights. It is anonymous if the member has no certificates.
+pub(crate) fn member_credentials(config: &Config) -> Result<Credentials, kotoba_proto::tls::Error> {
+    let files = config.security.tls_dir.as_deref().map(Files::read).transpose()?;
+    match files.flatten() {
+        Some(files) => Credentials::default().with_tls(Some(&files.ca), Some(&files.member)),
+        None => Ok(Credentials::default()),
     }
 }
 
@@ -246,11 +262,15 @@ pub struct EmbeddedMember {
 }
 
 impl EmbeddedMember {
-    fn new(member: Member, options: Options) -> Result<Self, ClusterError> {
+    fn new(member: Member, options: Options) -> Result<Self, StartError> {
         let process = member.process.clone();
         let own = reachable(process.config.client_listen).to_string();
+        let credentials = member_credentials(&process.config).map_err(|error| StartError::Start {
+            name: NodeId(process.config.name.clone()),
+            source: error.into(),
+        })?;
         Ok(EmbeddedMember {
-            client: Client::connect_with(&own, options)?,
+            client: Client::connect_as(&own, options, credentials)?,
             process,
             member: Some(member),
         })

@@ -7,7 +7,7 @@ use kotoba_proto::v1::{Assignment, BootstrapRequest, FirstMember, WhoAmIResponse
 use uuid::Uuid;
 
 use crate::admin::Admin;
-use kotoba_terminal::output::{Output, Record};
+use kotoba_terminal::output::{Output, Record, note};
 use kotoba_terminal::{CliError, ClientArgs};
 
 /// Initialize a new cluster from running members; this is needed once per cluster
@@ -16,7 +16,8 @@ use kotoba_terminal::{CliError, ClientArgs};
   kotoba bootstrap 127.0.0.1:7600 127.0.0.1:7601 127.0.0.1:7602
   kotoba bootstrap a:7600 b:7600 c:7600 --cluster-id prod --partitions 64
 
-If the command fails partway, it is safe to run it again with the same --cluster-id.")]
+If other machines can reach the members, they need certificates (see `kotoba cert`), and clients must log in. Members that
+were started with --open form a cluster without both. If the command fails partway, it is safe to run it again with the same --cluster-id.")]
 pub struct BootstrapArgs {
     /// Peer addresses of all initial members; the request is sent to the first one
     #[arg(required = true, value_name = "PEER_ADDR")]
@@ -50,6 +51,12 @@ pub(super) async fn run(
         partition_count: args.partitions,
     };
     let answer = Admin::new(&args.addresses[0], client)?.bootstrap(request).await?;
+    if !answer.password_file.is_empty() {
+        note(format!(
+            "clients must log in; the password of the user admin is in {} on the machine of {}",
+            answer.password_file, args.addresses[0]
+        ));
+    }
     let record = Record::new()
         .field("cluster_id", answer.cluster_id)
         .field("member_id", answer.member_id);

@@ -87,12 +87,7 @@ pub(super) fn run(command: CertCommand, output: &mut Output<impl Write>) -> Resu
             authority,
             folder,
             hosts,
-        } => {
-            let (authority, now) = (open(&authority)?, SystemTime::now());
-            let member = pair(MEMBER, authority.issue(&Identity::Member, now).map_err(usage)?);
-            let clients = for_clients(&folder, &authority, hosts)?;
-            (folder.clone(), [bundle(&folder, &authority), clients, member].concat())
-        }
+        } => (folder.clone(), for_member(&authority, &folder, hosts)?),
         CertCommand::User {
             authority,
             folder,
@@ -104,12 +99,33 @@ pub(super) fn run(command: CertCommand, output: &mut Output<impl Write>) -> Resu
             name,
         } => (folder.clone(), for_login(&authority, &folder, &name, Identity::Issuer)?),
     };
-    for (name, text, mode) in &written {
-        let failed = |error| CliError::Refused(format!("cannot write {}: {error}", folder.join(name).display()));
-        write(&folder, name, text, *mode).map_err(failed)?;
-    }
+    write_all(&folder, &written)?;
     let files = written.iter().map(|(name, ..)| folder.join(name).display().to_string());
     Ok(output.records(files.map(|file| Record::new().field("file", file)))?)
+}
+
+/// Writes the certificates of a cluster's first member, and a new CA if the folder `authority` has none.
+pub fn create_first_certificates(authority: &Path, folder: &Path, hosts: Vec<String>) -> Result<(), CliError> {
+    if !authority.join(CA_KEY).exists() {
+        write_all(authority, &of_authority(authority, None)?)?;
+    }
+    write_all(folder, &for_member(authority, folder, hosts)?)
+}
+
+fn write_all(folder: &Path, written: &Written) -> Result<(), CliError> {
+    for (name, text, mode) in written {
+        let failed = |error| CliError::Refused(format!("cannot write {}: {error}", folder.join(name).display()));
+        write(folder, name, text, *mode).map_err(failed)?;
+    }
+    Ok(())
+}
+
+/// The member's own certificate comes last, so a folder that has it is complete.
+fn for_member(authority: &Path, folder: &Path, hosts: Vec<String>) -> Result<Written, CliError> {
+    let authority = open(authority)?;
+    let member = authority.issue(&Identity::Member, SystemTime::now()).map_err(usage)?;
+    let clients = for_clients(folder, &authority, hosts)?;
+    Ok([bundle(folder, &authority), clients, pair(MEMBER, member)].concat())
 }
 
 fn for_login(

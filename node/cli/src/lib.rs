@@ -40,6 +40,7 @@ mod who_am_i;
 
 use std::io::{BufWriter, Stdout};
 
+pub use cert::create_first_certificates;
 use clap::Subcommand;
 use futures::future::LocalBoxFuture;
 use kotoba_proto::Credentials;

@@ -19,7 +19,7 @@ use kotoba_state::meta::FirstMember;
 use tokio::time::sleep;
 use tracing::{info, warn};
 
-use crate::member::{FoundingRequest, Process};
+use crate::member::{FoundingRequest, Process, first_access};
 use crate::services::admin::who_am_i;
 
 const ASK_TIMEOUT: Duration = Duration::from_secs(3);
@@ -122,6 +122,7 @@ async fn step(process: &Arc<Process>) -> Result<(), String> {
     if let Some(reason) = silent.first() {
         return Err(format!("{reason}; all peers must be up for the first start"));
     }
+    first_access::check_founder(process)?;
     known.retain(|_, answer| !answer.read_replica);
     if known.keys().next() != Some(&me.disk_id) {
         return Err("another of the peers founds the cluster".to_owned());

@@ -36,10 +36,10 @@ pub async fn serve(config: Config) -> anyhow::Result<()> {
     raise_open_files();
     let member = Member::start(config).await?;
     let process = member.process.clone();
-    if process.assignment().is_none() && process.config.peers.is_empty() {
+    if process.assignment().is_none() && !process.discovers_its_cluster() {
         info!(
             "this member has an empty disk and waits for a cluster; it never founds one by itself. On Kubernetes the operator \
-             gives it one. By hand, found one with `kotoba bootstrap {}`, or start it with --peers; to try things, run `kotoba dev`",
+             gives it one. By hand, found one with `kotoba bootstrap {}`, or start it with --bootstrap or --peers; to try things, run `kotoba dev`",
             process.config.peer_advertise
         );
     }

@@ -38,9 +38,13 @@ pub struct DevArgs {
     /// Keep the data in ~/.local/share/kotoba/dev
     #[arg(long, conflicts_with = "data_dir")]
     pub keep: bool,
-    /// Require a login as the user neo4j, with a password that is generated at each start and printed
+    /// Require a login as the user neo4j, with a password that is generated at each start and printed. This is the default
+    /// for a new cluster on an address other than loopback, and for a folder that has required a login before
     #[arg(long)]
     pub generate_password: bool,
+    /// Require no login, even on an address that other machines can reach, or for a folder that has required one
+    #[arg(long, conflicts_with = "generate_password")]
+    pub open: bool,
     /// Stop when the standard input is closed, so that the cluster does not outlive the program that has started it
     #[arg(long)]
     pub stop_with_stdin: bool,
@@ -84,6 +88,7 @@ pub(super) async fn run(args: DevArgs) -> Result<(), CliError> {
         queries: args.queries,
         data_dir: kept,
         generates_password: args.generate_password,
+        is_meant_to_be_open: args.open,
         prints_json: args.ready_json,
         stops_with_stdin: args.stop_with_stdin,
     };
@@ -110,6 +115,7 @@ mod tests {
             data_dir: None,
             keep,
             generate_password: false,
+            open: false,
             stop_with_stdin: false,
             ready_json: false,
         }

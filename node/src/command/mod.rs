@@ -4,6 +4,7 @@ mod completion;
 mod config;
 mod container;
 mod dev;
+mod first_member;
 mod host;
 mod logging;
 mod serve;

@@ -9,12 +9,13 @@ use clap::Args;
 use kotoba_cli::CliError;
 use kotoba_proto::error::error_chain;
 
-use super::logging;
+use super::{first_member, logging};
 use crate::config::{self, Config, ListenSettings, Settings, SettingsError};
 
 /// Run one member of a cluster
 #[derive(Clone, Debug, Default, Args)]
 #[command(after_help = "Examples:
+  kotoba serve --address 192.0.2.1:7600 --bootstrap    found a cluster with certificates and a login
   kotoba serve                                         run one member on loopback, with data in ./kotoba-data
   kotoba bootstrap 127.0.0.1:7600                      then initialize it as a cluster, once
   kotoba serve --config /etc/kotoba/kotoba.toml
@@ -30,6 +31,11 @@ pub struct ServeArgs {
     /// clients connect to PORT + 100
     #[arg(long, value_name = "IP:PORT", env = "KOTOBA_ADDRESS")]
     pub address: Option<SocketAddr>,
+    /// Found a cluster of this one member if the data directory is empty; other members can join it. Clients must log in as
+    /// admin, with the password in the data directory's file admin-password. Unless --tls-dir is given, a CA and certificates
+    /// are created in the data directory too
+    #[arg(long)]
+    pub bootstrap: bool,
     #[command(flatten)]
     pub settings: Settings,
 }
@@ -38,10 +44,14 @@ pub(super) async fn run(args: ServeArgs) -> Result<(), CliError> {
     if let Some(address) = args.address {
         ListenSettings::check_room(address, 1).map_err(|problem| CliError::Usage(format!("--address {problem}")))?;
     }
-    let config = args
+    let bootstraps = args.bootstrap;
+    let mut config = args
         .into_config()
         .map_err(|error| CliError::Usage(error_chain(&error)))?;
     logging::start(&config.log);
+    if bootstraps {
+        first_member::prepare(&mut config)?;
+    }
     crate::run::serve(config)
         .await
         .map_err(|error| CliError::Refused(format!("{error:#}")))

@@ -10,7 +10,7 @@ use anyhow::{Context, bail};
 use tracing::{info, warn};
 
 use self::variables::{Auth, Variables};
-use crate::config::{AnonymousRole, Config, Settings, into_config};
+use crate::config::{AnonymousRole, Closing, Config, Settings, into_config};
 use crate::listen::raise_open_files;
 use crate::local::founding::found;
 use crate::local::login::{Administrator, generate_certificates};
@@ -56,7 +56,7 @@ impl Container {
         if !has_own_certificates {
             // The lock keeps a second container on this volume from replacing the certificates of the first.
             let directory = Directory::open(&data_dir)?;
-            settings.tls = generate_certificates(directory.path())?;
+            settings.tls = generate_certificates(directory.path(), None)?;
         }
         settings.data_dir = Some(data_dir);
         settings.listen.bolt.get_or_insert_with(|| "0.0.0.0:7687".to_owned());
@@ -69,9 +69,13 @@ impl Container {
         }
         if matches!(variables.auth, Auth::Password(_)) {
             settings.access.anonymous.get_or_insert(AnonymousRole::None);
+        } else if settings.access.anonymous.is_none() {
+            settings.access.open = Some(true);
         }
+        let mut config = into_config(None, &settings)?;
+        config.founding.closing = Closing::ByCaller;
         Ok(Container {
-            config: into_config(None, &settings)?,
+            config,
             variables,
             has_own_certificates,
         })

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, bail};
 use tokio::time::sleep;
 
+use crate::local::login::TLS_FOLDER;
 use crate::member::identity::Identity;
 
 /// This file is locked while a cluster runs in the folder, and names its process.
@@ -90,13 +91,23 @@ impl Folder {
         self.of_member(number).with_extension("address")
     }
 
-    /// Fails at once if so many members could not run the cluster that has its data here.
-    pub fn check_members(&self, count: u8) -> anyhow::Result<()> {
+    /// Returns whether the cluster here has ever required a login. Only such a cluster has certificates.
+    pub fn has_required_login(&self) -> bool {
+        self.path.join(TLS_FOLDER).exists()
+    }
+
+    /// Returns the number of members that have their data here.
+    pub fn kept_members(&self) -> usize {
         let is_in_cluster = |number: &u8| {
             let identity = Identity::read(&self.of_member(*number));
             identity.is_ok_and(|identity| identity.assignment().is_some())
         };
-        let kept = (0..u8::MAX).take_while(is_in_cluster).count();
+        (0..u8::MAX).take_while(is_in_cluster).count()
+    }
+
+    /// Fails at once if so many members could not run the cluster that has its data here.
+    pub fn check_members(&self, count: u8) -> anyhow::Result<()> {
+        let kept = self.kept_members();
         let count = usize::from(count);
         let lacks_majority = 2 * count <= kept.min(MIN_REPLICAS);
         if kept > 0 && (count > kept || lacks_majority) {

@@ -16,12 +16,12 @@ use tokio::time::sleep;
 
 use self::folder::Folder;
 use crate::config::{
-    AccessSettings, AnonymousRole, BoltSettings, DEFAULT_BOLT_PORT, DEFAULT_PEER_PORT, ImportSettings, ListenSettings,
-    QuerySettings, Settings,
+    AccessSettings, AnonymousRole, BoltSettings, Closing, DEFAULT_BOLT_PORT, DEFAULT_PEER_PORT, ImportSettings,
+    ListenSettings, QuerySettings, Settings,
 };
 use crate::listen::raise_open_files;
 use crate::local::founding::found;
-use crate::local::login::{Administrator, TLS_FOLDER, generate_certificates};
+use crate::local::login::{Administrator, generate_certificates};
 use crate::member::{findings, status};
 use crate::run::{Member, ended_by_signal};
 
@@ -43,6 +43,7 @@ pub struct DevCluster {
     /// Without a directory, the data is deleted at the end.
     pub data_dir: Option<PathBuf>,
     pub generates_password: bool,
+    pub is_meant_to_be_open: bool,
     pub prints_json: bool,
     pub stops_with_stdin: bool,
 }
@@ -82,6 +83,7 @@ async fn end_of_stdin() {
 /// Starts the members, and prints their addresses when they are ready. The caller stops those that were started.
 async fn start(cluster: &DevCluster, folder: &Folder, members: &mut Vec<Member>) -> anyhow::Result<()> {
     let begun = Instant::now();
+    let requires_login = requires_login(cluster, folder);
     let mut shared = Settings {
         bolt: BoltSettings {
             inside_names: None,
@@ -94,14 +96,15 @@ async fn start(cluster: &DevCluster, folder: &Folder, members: &mut Vec<Member>)
         },
         queries: cluster.queries.clone(),
         access: AccessSettings {
-            anonymous: cluster.generates_password.then_some(AnonymousRole::None),
+            anonymous: requires_login.then_some(AnonymousRole::None),
+            open: Some(cluster.is_meant_to_be_open),
             ..AccessSettings::default()
         },
         ..Settings::default()
     };
     // Members that have had certificates require them from then on.
-    if cluster.generates_password || folder.path.join(TLS_FOLDER).exists() {
-        shared.tls = generate_certificates(&folder.path)?;
+    if requires_login || folder.has_required_login() {
+        shared.tls = generate_certificates(&folder.path, Some(cluster.address.ip()))?;
     }
     for number in 0..cluster.members {
         let mut settings = Settings {
@@ -111,7 +114,9 @@ async fn start(cluster: &DevCluster, folder: &Folder, members: &mut Vec<Member>)
         let kept_address = folder.kept_peer_address(number);
         let chooses_address = kept_address.is_none() && cluster.address.port() == 0 && cluster.members > 1;
         settings.listen.peer = kept_address.or(settings.listen.peer);
-        let member = Member::start(settings.into_config()?).await?;
+        let mut config = settings.into_config()?;
+        config.founding.closing = Closing::ByCaller;
+        let member = Member::start(config).await?;
         let address = member.process.config.peer_advertise.clone();
         members.push(member);
         if chooses_address {
@@ -120,9 +125,7 @@ async fn start(cluster: &DevCluster, folder: &Folder, members: &mut Vec<Member>)
     }
     found(members).await?;
     let first = members.first().context("a cluster has members")?;
-    let password = cluster
-        .generates_password
-        .then(|| uuid::Uuid::new_v4().simple().to_string());
+    let password = requires_login.then(|| uuid::Uuid::new_v4().simple().to_string());
     if let Some(password) = &password {
         Administrator::of(first)?.set_password(password).await?;
     }
@@ -137,6 +140,12 @@ async fn start(cluster: &DevCluster, folder: &Folder, members: &mut Vec<Member>)
         welcome::print_text(members, &health, folder, password.as_deref(), begun.elapsed())?;
     }
     Ok(())
+}
+
+/// A kept cluster without a login stays open on any address, so that its clients keep working. Its health then says so.
+fn requires_login(cluster: &DevCluster, folder: &Folder) -> bool {
+    let is_new_and_reachable = folder.kept_members() == 0 && !cluster.address.ip().is_loopback();
+    !cluster.is_meant_to_be_open && (cluster.generates_password || folder.has_required_login() || is_new_and_reachable)
 }
 
 /// Adds the name, the zone and the addresses of one member to the settings that all members share.

@@ -4,6 +4,7 @@ use std::io::Write;
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use kotoba_proto::tls::files::CA;
 use kotoba_proto::v1::CheckHealthResponse;
 use serde_json::json;
 
@@ -88,6 +89,9 @@ pub fn print_text(
     writeln!(out, "\nTry, in another terminal:")?;
     if let Some(password) = password {
         writeln!(out, "  export KOTOBA_USER={USER} KOTOBA_PASSWORD={password}")?;
+        if let Some(tls_dir) = config.security.tls_dir.as_ref().filter(|_| config.is_reachable()) {
+            writeln!(out, "  export KOTOBA_CA={}", tls_dir.join(CA).display())?;
+        }
     }
     writeln!(out, "  kotoba shell{bolt}")?;
     writeln!(

@@ -4,18 +4,19 @@
 //! This process logs in with a member's certificate, which has all rights.
 
 use std::fs;
+use std::net::IpAddr;
 use std::path::Path;
 use std::time::SystemTime;
 
 use anyhow::Context;
 use kotoba_proto::cluster::AccessCalls;
 use kotoba_proto::tls::files::{CA, CLIENTS, MEMBER};
-use kotoba_proto::tls::{Authority, Files, Identity};
+use kotoba_proto::tls::{Authority, Identity};
 use kotoba_proto::v1::{ClientTls, Role, SetPolicyRequest, SetUserRequest};
-use kotoba_proto::{Credentials, KotobaCluster, Options};
+use kotoba_proto::{KotobaCluster, Options};
 
 use crate::config::TlsSettings;
-use crate::embedded::reachable;
+use crate::embedded::{member_credentials, reachable};
 use crate::run::Member;
 
 /// The name of the first user, which programs for Neo4j expect.
@@ -23,14 +24,21 @@ pub const USER: &str = "neo4j";
 /// The folder of the generated certificates, within the data directory.
 pub const TLS_FOLDER: &str = "generated-tls";
 
-/// Writes new certificates into a data directory, and returns the settings that use them.
+/// Writes new certificates into a data directory, and returns the settings that use them. They are valid for loopback
+/// and for one further address.
 ///
 /// Every start does this, so no certificate expires and an interrupted write does no harm. The key of the CA is not kept.
-pub fn generate_certificates(data_dir: &Path) -> anyhow::Result<TlsSettings> {
+pub fn generate_certificates(data_dir: &Path, address: Option<IpAddr>) -> anyhow::Result<TlsSettings> {
     let authority = Authority::generate(None)?;
     let now = SystemTime::now();
     let member = authority.issue(&Identity::Member, now)?;
-    let clients = authority.issue_for_hosts(&["localhost", "127.0.0.1", "::1"].map(str::to_owned), now)?;
+    let mut hosts = Vec::from(["localhost", "127.0.0.1", "::1"].map(str::to_owned));
+    hosts.extend(
+        address
+            .map(|address| address.to_string())
+            .filter(|host| !hosts.contains(host)),
+    );
+    let clients = authority.issue_for_hosts(&hosts, now)?;
     let files = [
         (CA, authority.certificate()),
         (MEMBER[0], &member.certificate),
@@ -56,10 +64,7 @@ pub struct Administrator(AccessCalls);
 impl Administrator {
     pub fn of(member: &Member) -> anyhow::Result<Self> {
         let config = &member.process.config;
-        let folder = config.security.tls_dir.as_deref();
-        let files = folder.map(Files::read).transpose()?.flatten();
-        let files = files.context("the directory tls.dir has no certificate of a member")?;
-        let credentials = Credentials::default().with_tls(Some(&files.ca), Some(&files.member))?;
+        let credentials = member_credentials(config)?;
         let address = reachable(config.client_listen).to_string();
         let client = KotobaCluster::connect_as(&address, Options::default(), credentials)?;
         Ok(Administrator(AccessCalls(client)))

@@ -107,7 +107,7 @@ pub fn strings(list: Option<&Value>) -> Vec<String> {
 }
 
 fn no_common_version() -> io::Error {
-    io::Error::other("the server speaks none of Bolt 4.4 to 6.1")
+    io::Error::other("the server speaks none of Bolt 4.4 to 6.1, or it requires TLS and a login")
 }
 
 /// Reads the list of the server's versions, and answers with the newest one that is spoken here.

@@ -228,6 +228,7 @@ fn assignment(cluster: &Cluster, member: u64) -> Assignment {
         level: 0,
         is_factor_automatic: false,
         is_count_automatic: false,
+        access: None,
         meta_voters: (1..=3).map(|id| (ReplicaId(id), MemberId(id))).collect(),
         command: Command::Found {
             cluster_id: CLUSTER.to_owned(),

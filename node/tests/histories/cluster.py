@@ -36,7 +36,7 @@ class Member:
         self.is_paused = False
         self._process: subprocess.Popen[bytes] | None = None
         self._command = [str(binary), "serve", "--node-id", name, "--address", self.peer_address]
-        self._command += ["--data-dir", str(self.data_directory), *flags]
+        self._command += ["--data-dir", str(self.data_directory), "--open", *flags]
         self._place = place
 
     def start(self) -> None:

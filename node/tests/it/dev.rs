@@ -17,7 +17,7 @@ fn dev_says_ready_only_when_the_cluster_is_healthy() {
         let data = tempfile::tempdir().unwrap();
         let address = Ports::free().peer;
         for start in ["first", "second"] {
-            let (mut process, welcome) = start_dev(address, data.path(), "3").await;
+            let (mut process, welcome) = start_dev(address, data.path(), &["--members", "3"]).await;
             assert!(
                 welcome.contains("is ready") && welcome.contains("keeps its data"),
                 "{welcome}"
@@ -28,10 +28,29 @@ fn dev_says_ready_only_when_the_cluster_is_healthy() {
         }
 
         // Two of the three members can serve, so the command has to keep running.
-        let (_process, welcome) = start_dev(address, data.path(), "2").await;
+        let (_process, welcome) = start_dev(address, data.path(), &["--members", "2"]).await;
         assert!(welcome.contains("is running but not healthy"), "{welcome}");
         assert!(welcome.contains("one more loss"), "{welcome}");
         client(address).run("CREATE ()", Default::default()).await.unwrap();
+    });
+}
+
+#[test]
+fn a_folder_that_has_required_a_login_requires_one_until_it_is_opened_on_purpose() {
+    run(async {
+        let data = tempfile::tempdir().unwrap();
+        let address = Ports::free().peer;
+        for (flags, requires_login) in [
+            (&["--members=1", "--generate-password"][..], true),
+            (&["--members=1"], true),
+            (&["--members=1", "--open"], false),
+        ] {
+            let (mut process, welcome) = start_dev(address, data.path(), flags).await;
+            assert_eq!(welcome.contains("KOTOBA_PASSWORD="), requires_login, "{welcome}");
+            let written = client(address).run("CREATE ()", Default::default()).await;
+            assert_eq!(written.is_err(), requires_login, "{flags:?}");
+            process.kill().await.unwrap();
+        }
     });
 }
 
@@ -53,17 +72,11 @@ fn dev_stops_if_the_usual_bolt_port_is_taken() {
 }
 
 /// Returns the process and its welcome message.
-async fn start_dev(address: SocketAddr, data: &Path, members: &str) -> (Child, String) {
+async fn start_dev(address: SocketAddr, data: &Path, flags: &[&str]) -> (Child, String) {
     let mut process = Command::from(kotoba())
-        .args([
-            "dev",
-            "--members",
-            members,
-            "--address",
-            &address.to_string(),
-            "--data-dir",
-        ])
+        .args(["dev", "--address", &address.to_string(), "--data-dir"])
         .arg(data)
+        .args(flags)
         .stdout(Stdio::piped())
         .kill_on_drop(true)
         .spawn()

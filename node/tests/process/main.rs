@@ -6,6 +6,7 @@
 
 mod administration;
 mod bootstrap_tls;
+mod closed_founding;
 mod conformance;
 mod connections;
 mod ending;

@@ -119,6 +119,12 @@ impl PeerService for Member {
     ) -> Result<Response<TakeTimestampsResponse>, Status> {
         Err(Status::unimplemented("not in this test"))
     }
+    async fn await_catalogue(
+        &self,
+        _: Request<AwaitCatalogueRequest>,
+    ) -> Result<Response<AwaitCatalogueResponse>, Status> {
+        Err(Status::unimplemented("not in this test"))
+    }
     async fn get_meta_vote(&self, _: Request<GetMetaVoteRequest>) -> Result<Response<SavedVote>, Status> {
         Err(Status::unimplemented("not in this test"))
     }

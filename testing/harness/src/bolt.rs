@@ -92,10 +92,14 @@ impl Bolt {
         Ok(bolt)
     }
 
-    /// Connects and logs in as Neo4j's drivers do. The timeout applies until the member has sent its hint for later answers.
+    /// Connects and logs in as Neo4j's driver for Python does. The timeout applies until the member has sent its hint for later answers.
     pub fn try_connect_as_driver(address: SocketAddr, hello: Value, timeout: Duration) -> Result<Self, Failure> {
         let mut bolt = Bolt::try_open(address, timeout).map_err(failure_of_connection)?;
-        let (_, greeting) = bolt.try_ask(HELLO, &[hello])?;
+        let Value::Map(mut hello) = hello else {
+            panic!("{hello:?}");
+        };
+        hello.insert("user_agent".to_owned(), "neo4j-python/6.0.0".into());
+        let (_, greeting) = bolt.try_ask(HELLO, &[Value::Map(hello)])?;
         let &Value::Integer(seconds) = entry(&greeting["hints"], "connection.recv_timeout_seconds") else {
             panic!("{greeting:?}");
         };

@@ -15,6 +15,7 @@ use kotoba_state::meta::{Answer, Command};
 use kotoba_transaction::clock::WallClock;
 
 use super::local::LocalCatalogue;
+use super::rights;
 use super::timeline::Timeline;
 use crate::peers::clients::PeerClients;
 use crate::peers::isolation::ISOLATED;
@@ -64,7 +65,7 @@ impl MetaClient {
     }
 
     /// Applies a command and returns its answer. It waits for the local catalogue to show the change, but a catalogue that
-    /// lags for longer is no failure, because the command is committed.
+    /// lags for longer is no failure, because the command is committed. A change of rights holds on all members when this returns.
     pub async fn propose(&self, command: &Command, within: Duration) -> Result<Answer, MetaError> {
         Ok(self.propose_and_follow(command, within).await?.answer)
     }
@@ -73,6 +74,9 @@ impl MetaClient {
     pub async fn propose_and_follow(&self, command: &Command, within: Duration) -> Result<Committed, MetaError> {
         let deadline = Instant::now() + within;
         let (answer, index) = self.commit(command, within).await?;
+        if matches!(command, Command::ChangeAccess(_)) && answer == Answer::Done {
+            Box::pin(rights::await_all_members(&self.peers, &self.catalogue, index)).await;
+        }
         let is_visible = self.catalogue.wait_for_index(index, deadline).await;
         Ok(Committed { answer, is_visible })
     }

@@ -6,6 +6,7 @@ pub mod driver;
 pub mod local;
 pub mod membership;
 pub mod planner;
+pub mod rights;
 pub mod sequences;
 pub mod short_members;
 pub mod timeline;

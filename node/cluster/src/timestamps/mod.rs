@@ -257,6 +257,7 @@ impl Taker {
             to_read: self.to_read,
             vote: vote.map(votes::sent),
             index_partitions: index_partitions.clone(),
+            wants_rights: false,
         };
         let mut horizon = Horizon::now(Timestamp::default());
         let Ok(Answered::TakeTimestamps(taken)) = peers.ask(member, Call::TakeTimestamps(request)).await else {

@@ -87,6 +87,10 @@ pub trait Rights: Send + Sync {
     /// Is asked once, before a statement begins whose plan writes.
     fn may_write(&self) -> Result<(), Failure>;
 
+    /// Refuses the request if the member has admitted it by rights that were already outdated. A session asks before a
+    /// statement that writes or reads the present.
+    fn confirm_admission(&self) -> BoxFuture<'_, Result<(), Failure>>;
+
     /// Checks the client's login and privileges again. A session asks before it gives rows and before it commits.
     fn confirm<'a>(&'a self, database: &'a str, needed: Actions, writes: bool) -> BoxFuture<'a, Result<(), Failure>>;
 

@@ -247,6 +247,9 @@ impl Session {
             let in_force = self.attempt.as_ref().filter(|_| self.is_in_transaction());
             let in_force = in_force.map_or(options, |attempt| attempt.options());
             check_place(&plan, self.is_on_system, in_force)?;
+            if needs_current_rights(&plan, in_force) {
+                rights.confirm_admission().await?;
+            }
             if self.is_in_transaction() && plan.needs_implicit_transaction && !in_force.allows_batches {
                 let message = "a query with CALL { … } IN TRANSACTIONS can only be executed in an implicit transaction, \
                     but tried to execute in an explicit transaction: use session.run, or begin the transaction with txType IMPLICIT";
@@ -549,6 +552,12 @@ impl Session {
         }
         committed
     }
+}
+
+/// Returns false for a statement that a member may run without a majority. Its rights may lag, as its data do.
+fn needs_current_rights(plan: &Plan, options: Options) -> bool {
+    let is_administration = matches!(plan.command, Some(Command::Administration(_)));
+    plan.writes || is_administration || (plan.reads && options.reading.needs_majority())
 }
 
 /// Refuses a statement that does not fit its database or its access mode.

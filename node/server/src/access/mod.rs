@@ -3,6 +3,7 @@
 //! Nothing is judged while a log is applied: replicas would know different users, and diverge (etcd #11651).
 
 mod audit;
+mod freshness;
 mod impersonation;
 mod key_requests;
 mod login;
@@ -106,6 +107,10 @@ pub enum Refusal {
     ImpersonationOfSuspendedUser,
     #[error("this needs the role admin, which impersonation does not give: log in as an admin")]
     AdminByImpersonation,
+    #[error("users or roles were changed while this member was behind: try again")]
+    RightsChanged,
+    #[error("this member cannot confirm the client's rights, because {0}")]
+    UnconfirmedRights(String),
     /// It cannot know yet what its cluster allows.
     #[error("this member is starting")]
     Starting,
@@ -113,7 +118,7 @@ pub enum Refusal {
 
 pub struct Authorizer {
     pub process: Arc<Process>,
-    passwords: Passwords,
+    passwords: Arc<Passwords>,
     key_requests: KeyRequests,
     /// The connections of users who have logged in.
     connections: Arc<Budget>,
@@ -133,6 +138,8 @@ pub struct Caller {
     database: Option<Arc<str>>,
     /// The catalogue by which it was judged.
     judged_by: Weak<Catalogue>,
+    /// The same catalogue, if the member had no fresh lease on its rights.
+    unconfirmed: Option<Arc<Catalogue>>,
     /// Every client has these rights too.
     anonymous: Role,
     client_tls: ClientTls,
@@ -158,7 +165,7 @@ impl Authorizer {
     pub fn new(process: Arc<Process>, max_connections: usize) -> Arc<Self> {
         Arc::new(Authorizer {
             process,
-            passwords: Passwords::default(),
+            passwords: Arc::default(),
             key_requests: KeyRequests::default(),
             connections: Budget::of_places("connections", max_connections),
         })
@@ -166,6 +173,33 @@ impl Authorizer {
 
     fn catalogue(&self) -> Option<Arc<Catalogue>> {
         self.process.started().map(|running| running.catalogue.get())
+    }
+
+    /// Returns whether no client could be served on a connection, because it lacks TLS. A driver sends its password before it
+    /// reads a refusal, so it has to be stopped at the handshake.
+    pub fn requires_tls_of(&self, connection: &ConnectionHandle) -> bool {
+        let Some(catalogue) = self.catalogue().filter(|catalogue| catalogue.settings.is_some()) else {
+            return false;
+        };
+        let access = &catalogue.access;
+        !connection.is_private()
+            && match access.client_tls {
+                ClientTls::Required => true,
+                ClientTls::Offered => self.anonymous_role(access) == Role::None,
+                ClientTls::Insecure => false,
+            }
+    }
+
+    /// Returns whether every client has all rights.
+    pub fn is_open(&self) -> bool {
+        self.catalogue()
+            .is_some_and(|catalogue| self.anonymous_role(&catalogue.access) == Role::Admin)
+    }
+
+    fn anonymous_role(&self, access: &Access) -> Role {
+        access
+            .anonymous
+            .unwrap_or(self.process.config.security.anonymous.into())
     }
 
     /// For the calls of members, which are too many for a `Caller` each.
@@ -213,6 +247,8 @@ impl Authorizer {
         call: Call,
     ) -> Result<Caller, Refusal> {
         let running = self.process.started();
+        // The lease vouches only for a catalogue that is read after it.
+        let needs_confirmation = running.as_ref().is_some_and(|running| !running.rights.is_fresh());
         let (catalogue, empty) = (
             running.as_ref().map(|running| running.catalogue.get()),
             Access::default(),
@@ -227,9 +263,8 @@ impl Authorizer {
             impersonator: None,
             database: None,
             judged_by: catalogue.as_ref().map(Arc::downgrade).unwrap_or_default(),
-            anonymous: access
-                .anonymous
-                .unwrap_or(self.process.config.security.anonymous.into()),
+            unconfirmed: catalogue.clone().filter(|_| needs_confirmation),
+            anonymous: self.anonymous_role(access),
             client_tls: access.client_tls,
         };
         // The gateway opens when the catalogue here has caught up.

@@ -96,7 +96,7 @@ impl Passwords {
     }
 
     pub async fn verify(
-        &self,
+        self: &Arc<Self>,
         from: IpAddr,
         user: &str,
         digest: Hash,
@@ -118,30 +118,31 @@ impl Passwords {
         if lock(&self.remembered).contains(&digest) {
             return Verdict::Right;
         }
-        let turn = &self.address_turns[self.turn_of(from)];
-        // Charged first: a remembered password is answered at once, so a client could guess by hanging up.
-        let before = (penalty.length, penalty.until);
-        penalty.raise();
-        let Ok(_turn) = timeout(TURN_WITHIN, turn.lock()).await else {
-            return Verdict::Later(penalty.length);
-        };
-        match self.matches(password, stored).await {
-            Some(false) => {
-                (penalty.length, penalty.until) = before;
-                penalty.raise();
-                penalty.note_wrong(digest);
-                Verdict::Wrong
+        // The task outlives a client that hangs up. Such a client pays for a wrong password, and not for a right one.
+        let passwords = self.clone();
+        let password = password.to_owned();
+        let stored = stored.clone();
+        let verdict = tokio::spawn(async move {
+            let matches = passwords.matches(from, &password, &stored).await;
+            if matches == Some(true) {
+                passwords.remember(digest);
+                return Verdict::Right;
             }
-            Some(true) => {
-                (penalty.length, penalty.until) = before;
-                self.remember(digest);
-                Verdict::Right
+            // A client that gets no verdict has still learned that the password is not a remembered one.
+            penalty.raise();
+            if matches.is_none() {
+                return Verdict::Later(penalty.length);
             }
-            None => Verdict::Later(penalty.length),
-        }
+            penalty.note_wrong(digest);
+            Verdict::Wrong
+        });
+        verdict.await.unwrap_or(Verdict::Later(FIRST_PENALTY))
     }
 
-    async fn matches(&self, password: &str, stored: &PasswordHash) -> Option<bool> {
+    /// Returns none if the member is too busy.
+    async fn matches(&self, from: IpAddr, password: &str, stored: &PasswordHash) -> Option<bool> {
+        let turn = &self.address_turns[self.turn_of(from)];
+        let _turn = timeout(TURN_WITHIN, turn.lock()).await.ok()?;
         let (password, stored) = (as_meant(password).to_owned(), stored.0.clone());
         self.on_processor(move || {
             let hash = if stored.is_empty() { NO_HASH } else { &stored };
@@ -228,14 +229,14 @@ mod tests {
 
     use super::*;
 
-    async fn attempt(passwords: &Passwords, from: u32, password: &str, stored: &PasswordHash) -> Verdict {
+    async fn attempt(passwords: &Arc<Passwords>, from: u32, password: &str, stored: &PasswordHash) -> Verdict {
         let (from, digest) = (IpAddr::V4(from.into()), passwords.digest("ada", password, stored));
         passwords.verify(from, "ada", digest, password, stored).await
     }
 
     #[tokio::test(start_paused = true)]
     async fn wrong_passwords_cost_their_address_more_and_more_and_no_other() {
-        let passwords = Passwords::default();
+        let passwords = Arc::<Passwords>::default();
         let (stored, began) = (passwords.hash("right\n").await.unwrap(), Instant::now());
         assert!(stored.0.starts_with(&NO_HASH[..31]), "the dummy costs as much");
         assert_eq!(attempt(&passwords, 1, "right", &stored).await, Verdict::Right);
@@ -253,23 +254,35 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_client_that_hangs_up_pays_too() {
-        let (passwords, began) = (Passwords::default(), Instant::now());
+        let (passwords, began) = (Arc::<Passwords>::default(), Instant::now());
         let stored = passwords.hash("right").await.unwrap();
         assert_eq!(attempt(&passwords, 1, "guess", &stored).now_or_never(), None);
         assert_eq!(attempt(&passwords, 1, "right", &stored).await, Verdict::Right);
         assert_eq!(began.elapsed().as_secs(), 1);
     }
 
+    #[tokio::test(start_paused = true)]
+    async fn a_client_that_hangs_up_with_the_right_password_pays_nothing() {
+        let passwords = Arc::<Passwords>::default();
+        let stored = passwords.hash("right").await.unwrap();
+        let began = Instant::now();
+        for _ in 0..4 {
+            assert_eq!(attempt(&passwords, 1, "right", &stored).now_or_never(), None);
+        }
+        assert_eq!(attempt(&passwords, 1, "right", &stored).await, Verdict::Right);
+        assert_eq!(began.elapsed(), Duration::ZERO);
+    }
+
     #[tokio::test]
     async fn no_password_opens_a_user_without_one() {
         assert!(argon2::PasswordHash::new(NO_HASH).is_ok());
-        let verdict = attempt(&Passwords::default(), 1, "", &PasswordHash::default()).await;
+        let verdict = attempt(&Arc::default(), 1, "", &PasswordHash::default()).await;
         assert_eq!(verdict, Verdict::Wrong);
     }
 
     #[tokio::test(start_paused = true)]
     async fn wrong_passwords_of_one_user_do_not_delay_another_at_the_same_address() {
-        let passwords = Passwords::default();
+        let passwords = Arc::<Passwords>::default();
         let stored = passwords.hash("right").await.unwrap();
         for guess in ["a", "b", "c"] {
             assert_eq!(attempt(&passwords, 1, guess, &stored).await, Verdict::Wrong);
@@ -282,7 +295,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn the_table_of_penalties_is_bounded_and_keeps_every_penalty() {
-        let passwords = Passwords::default();
+        let passwords = Arc::<Passwords>::default();
         let address = IpAddr::V4(1.into());
         passwords.penalty_of(address, "ada").lock().await.raise();
         for name in 0..MAX_PENALTIES + 10 {

@@ -51,6 +51,8 @@ const fn by_session(path: &'static str, need: Need) -> Call {
 
 /// The one call beside those of status that a process takes from an anonymous admin before it has the catalogue.
 pub const BOOTSTRAP: Call = call("/kotoba.v1.AdminService/Bootstrap", Need::Admin);
+/// The one administrative call that is meant for a member without a majority.
+pub const SET_LAST_RESORT: Call = call("/kotoba.v1.AdminService/SetLastResort", Need::Admin);
 /// A login, and routing.
 pub const BOLT: Call = call("Bolt", Need::Status);
 /// Over Bolt. The other protocols have asked as much for their call.
@@ -71,7 +73,7 @@ pub const ISSUER_OF_OTHERS: Call = quiet("SetIssuerKeys for another issuer", Nee
 
 pub const IMPERSONATION: Call = call("Impersonation", Need::Admin);
 
-pub const GRPC: [Call; 92] = [
+pub const GRPC: [Call; 93] = [
     call("/kotoba.v1.ClusterService/ExecuteOperation", Need::Write),
     call("/kotoba.v1.ClusterService/ExecuteQuery", Need::Read),
     call("/kotoba.v1.ClusterService/GetHistory", Need::Read),
@@ -135,7 +137,7 @@ pub const GRPC: [Call; 92] = [
     call("/kotoba.v1.AdminService/CancelDrain", Need::Admin),
     call("/kotoba.v1.AdminService/RemoveMember", Need::Admin),
     call("/kotoba.v1.AdminService/FinishUpgrade", Need::Admin),
-    call("/kotoba.v1.AdminService/SetLastResort", Need::Admin),
+    SET_LAST_RESORT,
     call("/kotoba.v1.AdminService/SetLocation", Need::Admin),
     call("/kotoba.v1.RaftService/Control", Need::Member),
     call("/kotoba.v1.RaftService/Replicate", Need::Member),
@@ -144,6 +146,7 @@ pub const GRPC: [Call; 92] = [
     call("/kotoba.v1.PeerService/Assign", Need::Member),
     call("/kotoba.v1.PeerService/ProposeMeta", Need::Member),
     call("/kotoba.v1.PeerService/TakeTimestamps", Need::Member),
+    call("/kotoba.v1.PeerService/AwaitCatalogue", Need::Member),
     call("/kotoba.v1.PeerService/GetMetaVote", Need::Member),
     call("/kotoba.v1.PeerService/Partition", Need::Member),
     call("/kotoba.v1.PeerService/Partitions", Need::Member),
@@ -175,11 +178,13 @@ pub const GRPC: [Call; 92] = [
     ),
 ];
 
+pub const METRICS: Call = call("/metrics", Need::Nothing);
+
 /// By the patterns of their routes.
 pub const HTTP: [Call; 17] = [
     call("/livez", Need::Nothing),
     call("/readyz", Need::Nothing),
-    call("/metrics", Need::Nothing),
+    METRICS,
     // The console's page, which has the form to log in with; the discovery document; or a WebSocket, on which Bolt asks for the login.
     call("/", Need::Nothing),
     call("/console/console.js", Need::Nothing),

@@ -210,7 +210,8 @@ pub struct BoltSettings {
     )]
     pub inside_names: Option<Vec<String>>,
     /// Time after which a driver gives up a member that has fallen silent, in seconds. Some drivers also need to send
-    /// each message within it. 0 means 6 for three or more members, 10 with regions, and otherwise 120
+    /// each message within it. 0 means 120, except that Python's driver gets 6 from three or more members, and 10 with
+    /// regions. Other drivers can apply a transaction twice if this time passes during its commit
     #[arg(
         id = "bolt.receive_timeout_s",
         long = "receive-timeout-s",

@@ -130,6 +130,18 @@ impl Config {
         }
     }
 
+    /// Returns whether other machines can reach a port that gives access to the graph.
+    pub fn is_reachable(&self) -> bool {
+        let http = self.http_open_to_all.then_some(self.http_listen);
+        let ports = [
+            Some(self.peer_listen),
+            Some(self.client_listen),
+            self.bolt_address(),
+            http,
+        ];
+        ports.into_iter().flatten().any(|address| !address.ip().is_loopback())
+    }
+
     pub fn bolt_address(&self) -> Option<SocketAddr> {
         let client = self.client_listen;
         // Below those lie the ports of the same members' probes.
@@ -296,6 +308,17 @@ pub struct Founding {
     pub partition_count: u32,
     /// Founds a cluster of its own where it has no peers, instead of waiting to be told.
     pub alone: bool,
+    pub closing: Closing,
+}
+
+/// The condition under which a founding closes the new cluster, unless the setting `access.open` forbids that.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Closing {
+    #[default]
+    IfReachable,
+    Always,
+    /// The program that runs the members closes them by their settings, and creates the first user itself.
+    ByCaller,
 }
 
 impl Config {

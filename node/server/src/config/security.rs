@@ -31,7 +31,8 @@ pub struct TlsSettings {
 #[command(next_help_heading = "Security")]
 #[serde(deny_unknown_fields, default)]
 pub struct AccessSettings {
-    /// The role of clients that do not log in, until `kotoba access` sets one for the cluster
+    /// The role of clients that do not log in, while the cluster has stored none. The founding of a closed
+    /// cluster stores one, and so does `kotoba access`
     #[arg(
         id = "access.anonymous",
         long = "anonymous-role",
@@ -39,6 +40,10 @@ pub struct AccessSettings {
         env = "KOTOBA_ANONYMOUS_ROLE"
     )]
     pub anonymous: Option<AnonymousRole>,
+    /// Found a cluster that needs neither a login nor certificates, although other machines can reach it. For an existing
+    /// open cluster, this states that it is meant to be open. It does not open a cluster that is closed
+    #[arg(id = "access.open", long = "open", value_name = "BOOL", env = "KOTOBA_OPEN", num_args = 0..=1, default_missing_value = "true")]
+    pub open: Option<bool>,
     /// Calls that the audit log records in addition to logins and refusals: admin (administrative calls and backups),
     /// writes (those and all writes), or all
     #[arg(id = "access.audit", long = "audit", value_name = "CALLS", env = "KOTOBA_AUDIT")]
@@ -79,6 +84,8 @@ pub struct SecurityConfig {
     pub tls_dir: Option<PathBuf>,
     pub requires_member_tls: bool,
     pub anonymous: AnonymousRole,
+    /// The owner has asked for a cluster without a login.
+    pub is_meant_to_be_open: bool,
     pub audited: Audited,
     pub audit_file: Option<PathBuf>,
 }
@@ -90,9 +97,16 @@ impl SecurityConfig {
             tls_dir: named(tls.dir),
             requires_member_tls: tls.required_of_members.unwrap_or_default(),
             anonymous: access.anonymous.unwrap_or_default(),
+            is_meant_to_be_open: access.open.unwrap_or_default(),
             audited: access.audit.unwrap_or_default(),
             audit_file: named(access.audit_file),
         };
+        if config.is_meant_to_be_open && config.anonymous != AnonymousRole::Admin {
+            return Err(Impossible::new(
+                "access.open",
+                "contradicts access.anonymous: remove one of them",
+            ));
+        }
         match config.requires_member_tls && config.tls_dir.is_none() {
             true => Err(Impossible::new(
                 "tls.required_of_members",
@@ -109,6 +123,7 @@ impl SecurityConfig {
         };
         let access = AccessSettings {
             anonymous: Some(self.anonymous),
+            open: Some(self.is_meant_to_be_open),
             audit: Some(self.audited),
             audit_file: Some(self.audit_file.unwrap_or_default()),
         };

@@ -45,7 +45,14 @@ pub trait Probes: Send + Sync + 'static {
     /// What a ready member cannot do at present, in one line.
     fn restriction(&self) -> Option<String>;
     /// The metrics. May read files, and so block for a moment.
-    fn metrics(&self, format: MetricsFormat) -> String;
+    fn metrics(&self, format: MetricsFormat, audience: Audience) -> String;
+}
+
+/// The reader of the metrics. Only an admin sees the names of databases, jobs, triggers and indexes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Audience {
+    Anyone,
+    Admin,
 }
 
 /// How metrics are written: as OpenMetrics where the scraper asks for that, as Prometheus does, else in the older text format.
@@ -129,9 +136,10 @@ async fn ready(State(probes): State<Arc<dyn Probes>>, uri: Uri) -> Response {
     }
 }
 
-async fn metrics(State(probes): State<Arc<dyn Probes>>, headers: HeaderMap) -> Response {
-    let format = MetricsFormat::asked_by(&headers);
-    match tokio::task::spawn_blocking(move || probes.metrics(format)).await {
+async fn metrics(State(probes): State<Arc<dyn Probes>>, request: axum::extract::Request) -> Response {
+    let format = MetricsFormat::asked_by(request.headers());
+    let audience = request.extensions().get().copied().unwrap_or(Audience::Anyone);
+    match tokio::task::spawn_blocking(move || probes.metrics(format, audience)).await {
         Ok(text) => ([(header::CONTENT_TYPE, format.content_type())], text).into_response(),
         Err(panic) => (StatusCode::INTERNAL_SERVER_ERROR, format!("{panic}\n")).into_response(),
     }

@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use futures::future::try_join_all;
 use kotoba_cluster::peers::clients::client_at;
-use kotoba_cluster::peers::level::readable_level;
-use kotoba_proto::v1::AssignRequest;
+use kotoba_cluster::peers::level::ask_process;
+use kotoba_proto::v1::{AssignRequest, WhoAmIResponse};
 use kotoba_state::ids::{MemberId, ReplicaId};
 use kotoba_state::meta::driver::partitions_for_members;
 use kotoba_state::meta::{
@@ -24,7 +24,7 @@ use tracing::{info, warn};
 
 use super::identity::{Assignment, Founding, PeerAddress};
 use super::runtime::MemberRuntime;
-use super::{AssignError, Process};
+use super::{AssignError, Process, first_access};
 
 /// A first member that does not answer fails the bootstrap, which is given again.
 const ASSIGN_TIMEOUT: Duration = Duration::from_secs(5);
@@ -58,6 +58,8 @@ pub enum FoundError {
     Invalid(String),
     #[error("first member {address} cannot be told its identity: {reason}")]
     Assign { address: String, reason: String },
+    #[error("the password of the first user cannot be written to the data directory: {0}")]
+    Password(std::io::Error),
     #[error(transparent)]
     Process(#[from] AssignError),
     #[error("the cluster is still being initialized: try again")]
@@ -67,6 +69,7 @@ pub enum FoundError {
 impl Process {
     /// Founds the cluster from this process; given again for the same cluster, it waits for the same founding.
     pub async fn found(self: &Arc<Self>, request: FoundingRequest) -> Result<MemberId, FoundError> {
+        let turn = self.founding_turn.lock().await;
         if let Some(assignment) = self.assignment() {
             if assignment.cluster_id != request.cluster_id {
                 return Err(FoundError::OtherCluster {
@@ -74,6 +77,7 @@ impl Process {
                     member: assignment.member,
                 });
             }
+            drop(turn);
             self.wait_until_founded().await?;
             return Ok(assignment.member);
         }
@@ -82,17 +86,32 @@ impl Process {
                 "this process is a read replica, which cannot found a cluster: name only voting members".to_owned(),
             ));
         }
+        first_access::check_founder(self).map_err(FoundError::Invalid)?;
         // The first plan checks the request, and names the members whose levels decide the second.
         let own_level = self.config.highest_level;
         let others = plan(&self.disk_id(), request.clone(), own_level)?.others;
-        let levels = others
+        let others = try_join_all(others.iter().map(|(address, _)| ask_other(&self.connector, address))).await?;
+        let level = others
             .iter()
-            .map(|(address, _)| level_of_other(&self.connector, address));
-        let level = try_join_all(levels).await?.into_iter().fold(own_level, u32::min);
-        let plan = plan(&self.disk_id(), request, level)?;
+            .map(|other| other.readable_level)
+            .fold(own_level, u32::min);
+        let mut plan = plan(&self.disk_id(), request, level)?;
+        if let Some(founding) = &mut plan.own.founding
+            && first_access::is_closed(&self.config)
+        {
+            others
+                .iter()
+                .try_for_each(first_access::check_first_member)
+                .map_err(FoundError::Invalid)?;
+            let config = self.config.clone();
+            let generated = tokio::task::spawn_blocking(move || first_access::generate(&config)).await;
+            let generated = generated.unwrap_or_else(|panic| Err(std::io::Error::other(panic)));
+            founding.access = Some(generated.map_err(FoundError::Password)?);
+        }
         try_join_all(plan.others.iter().map(|other| assign_other(&self.connector, other))).await?;
         let member = plan.own.member;
         self.assign(&self.disk_id(), plan.own, level).await?;
+        drop(turn);
         self.wait_until_founded().await?;
         info!(%member, "cluster founded");
         Ok(member)
@@ -158,6 +177,7 @@ fn plan(disk_id: &str, request: FoundingRequest, level: u32) -> Result<Plan, Fou
         level,
         is_factor_automatic: request.replication_factor == 0,
         is_count_automatic: request.partition_count == 0,
+        access: None,
     };
     let others = members
         .iter()
@@ -238,10 +258,10 @@ fn wire_address(peer: &PeerAddress) -> kotoba_proto::v1::PeerAddress {
     }
 }
 
-async fn level_of_other(connector: &Connector, address: &str) -> Result<u32, FoundError> {
-    let level = readable_level(connector, address, ASSIGN_TIMEOUT).await;
+async fn ask_other(connector: &Connector, address: &str) -> Result<WhoAmIResponse, FoundError> {
+    let answer = ask_process(connector, address, ASSIGN_TIMEOUT).await;
     let address = address.to_owned();
-    level.map_err(|reason| FoundError::Assign { address, reason })
+    answer.map_err(|reason| FoundError::Assign { address, reason })
 }
 
 async fn assign_other(connector: &Connector, (address, request): &(String, AssignRequest)) -> Result<(), FoundError> {
@@ -278,6 +298,13 @@ pub(super) async fn finish(process: Arc<Process>, running: Arc<MemberRuntime>, f
             () = sleep(RETRY_PAUSE) => {},
         }
     }
+    if let Some(file) = first_access::password_file(&process.config).filter(|_| founding.access.is_some()) {
+        info!(
+            user = first_access::ADMIN,
+            password_file = %file.display(),
+            "clients of this cluster must log in"
+        );
+    }
     if let Err(error) = process.finish_founding() {
         // The command is idempotent: the next start does it again.
         warn!(error = %error, "the founding cannot be noted as done");
@@ -300,6 +327,16 @@ async fn try_finish(running: &MemberRuntime, founding: &Founding, gathers_leader
         let as_one = Command::Grow(GrowthCommand::FoundAsOne);
         let noted = running.meta_client.propose(&as_one, ASSIGN_TIMEOUT).await;
         noted.map_err(|error| error.to_string())?;
+    }
+    if let Some(access) = founding.access.clone() {
+        let stored = running
+            .meta_client
+            .propose(&Command::FoundAccess(access), ASSIGN_TIMEOUT)
+            .await;
+        match stored.map_err(|error| error.to_string())? {
+            Answer::Done => {}
+            other => return Err(format!("the first policy was answered {other:?}")),
+        }
     }
     let answer = running.meta_client.propose(&founding.command, ASSIGN_TIMEOUT).await;
     match answer.map_err(|error| error.to_string())? {

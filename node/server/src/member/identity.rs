@@ -122,6 +122,9 @@ pub struct Founding {
     /// The request named no number of partitions.
     #[serde(default)]
     pub is_count_automatic: bool,
+    /// The first policy and user of a closed cluster.
+    #[serde(default)]
+    pub access: Option<kotoba_state::meta::AccessChange>,
 }
 
 /// The identity of this disk; the file behind it is written before a change is seen here.

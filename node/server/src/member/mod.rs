@@ -8,6 +8,7 @@ pub mod copies;
 mod damage;
 pub mod directory;
 pub mod findings;
+pub mod first_access;
 pub mod fitness;
 mod founding;
 mod growth;
@@ -39,7 +40,7 @@ use kotoba_gateway::admission::Admission;
 use kotoba_tls::Connector;
 use kotoba_transaction::completion::{Panicked, run_to_completion};
 pub use ready::NO_MAJORITY;
-pub use security::role_message;
+pub use security::{OPEN_PEER_PORT, role_message};
 use tokio::sync::OnceCell;
 use tokio_util::sync::CancellationToken;
 use tracing::{error, info, warn};
@@ -125,6 +126,8 @@ pub struct Process {
     pub gate: Arc<Gate>,
     marks: Arc<Mutex<Marks>>,
     hearing: Hearing,
+    /// Two foundings at the same time could leave a password in the file that the cluster does not know.
+    founding_turn: tokio::sync::Mutex<()>,
     pub fitness: Fitness,
     /// The samples of the last hour.
     pub history: History,
@@ -176,6 +179,7 @@ impl Process {
             identity: Mutex::new(identity),
             marks: Arc::new(Mutex::new(marks)),
             hearing: Hearing::default(),
+            founding_turn: tokio::sync::Mutex::default(),
             fitness: Fitness::default(),
             history: History::default(),
             refused: OnceLock::new(),

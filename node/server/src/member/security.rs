@@ -11,8 +11,12 @@ use tracing::warn;
 
 use super::Process;
 use crate::audit::Audit;
-use crate::config::Config;
+use crate::config::{AnonymousRole, Config};
 use crate::listen::Certificates;
+
+/// The reason why logins do not protect a cluster whose members do not require TLS of each other.
+pub const OPEN_PEER_PORT: &str = "the peer port gives all data to any program that reaches it, until members require TLS of \
+    each other: give every member certificates (`kotoba cert member`, tls.dir), and wait until `kotoba access` shows MEMBER_TLS required";
 
 const RELOAD_EVERY: Duration = Duration::from_secs(2);
 const KEYS_OLD_AFTER: Duration = Duration::from_secs(60 * 60);
@@ -78,8 +82,24 @@ impl Process {
         let catalogue = self.started().map(|running| running.catalogue.get());
         let issuers = catalogue.iter().flat_map(|catalogue| &catalogue.access.issuers);
         let keys = Vec::from_iter(issuers.filter_map(|(name, issuer)| finding_of_keys(name, &issuer.keys, now)));
-        ending.into_iter().chain(fault).chain(audit).chain(keys)
+        let openness = catalogue.and_then(|catalogue| finding_of_openness(&self.config, &catalogue.access));
+        ending.into_iter().chain(fault).chain(audit).chain(keys).chain(openness)
     }
+}
+
+/// Reports a member that strangers can use, unless its owner has asked for that.
+fn finding_of_openness(config: &Config, access: &Access) -> Option<String> {
+    if !config.is_reachable() || config.security.is_meant_to_be_open || access.anonymous == Some(Role::Admin) {
+        return None;
+    }
+    if access.anonymous.is_none() && config.security.anonymous == AnonymousRole::Admin {
+        return Some(
+            "every client that reaches this cluster is an administrator: require a login with `kotoba access --anonymous none` \
+             or spec.access, or keep it open with `kotoba access --anonymous admin` or spec.access.anonymous: Admin"
+                .to_owned(),
+        );
+    }
+    (!access.members_require_tls && !config.peer_listen.ip().is_loopback()).then(|| OPEN_PEER_PORT.to_owned())
 }
 
 fn finding_of_keys(issuer: &str, keys: &SigningKeys, now: Duration) -> Option<String> {

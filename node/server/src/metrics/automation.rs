@@ -9,11 +9,13 @@ use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::registry::Registry;
 
 use super::as_gauge;
+use crate::listen::http::Audience;
 
 type ByName<M> = Family<[(&'static str, String); 3], M>;
 type Seconds = Gauge<f64, AtomicU64>;
 
-pub(super) fn register(registry: &mut Registry, reported: &[ReportedRun]) {
+/// Without the names, the runs of one kind share a series, which has their latest time, their worst values and their totals.
+pub(super) fn register(registry: &mut Registry, reported: &[ReportedRun], audience: Audience) {
     let (last_run, delay) = (ByName::<Seconds>::default(), ByName::<Seconds>::default());
     let failures = ByName::<Gauge>::default();
     let (lost, expired) = (ByName::<Counter>::default(), ByName::<Counter>::default());
@@ -24,14 +26,15 @@ pub(super) fn register(registry: &mut Registry, reported: &[ReportedRun]) {
         run,
     } in reported
     {
-        let labels = [
-            ("database", database.to_string()),
-            ("kind", (*kind).to_owned()),
-            ("name", escaped(name)),
-        ];
-        last_run.get_or_create(&labels).set(run.time_ms as f64 / 1_000.0);
-        delay.get_or_create(&labels).set(run.delay.as_secs_f64());
-        failures.get_or_create(&labels).set(as_gauge(run.failures));
+        let (database, name) = match audience {
+            Audience::Admin => (database.to_string(), escaped(name)),
+            Audience::Anyone => Default::default(),
+        };
+        let labels = [("database", database), ("kind", (*kind).to_owned()), ("name", name)];
+        raise(&last_run.get_or_create(&labels), run.time_ms as f64 / 1_000.0);
+        raise(&delay.get_or_create(&labels), run.delay.as_secs_f64());
+        let most_failures = failures.get_or_create(&labels).clone();
+        most_failures.set(most_failures.get().max(as_gauge(run.failures)));
         match *kind {
             "trigger" => _ = lost.get_or_create(&labels).inc_by(run.lost),
             "expiry" => _ = expired.get_or_create(&labels).inc_by(run.expired),
@@ -63,6 +66,10 @@ pub(super) fn register(registry: &mut Registry, reported: &[ReportedRun]) {
         "Number of nodes or relationships that this member has deleted because they had expired",
         expired,
     );
+}
+
+fn raise(gauge: &Seconds, value: f64) {
+    gauge.set(gauge.get().max(value));
 }
 
 /// The library writes the value of a label as it is, and a user has chosen this one.

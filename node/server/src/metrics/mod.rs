@@ -26,7 +26,7 @@ use prometheus_client::registry::Registry;
 pub use requests::{Requests, Timer};
 
 use crate::disk_space::Mib;
-use crate::listen::http::{MetricsFormat, Probes};
+use crate::listen::http::{Audience, MetricsFormat, Probes};
 use crate::listen::{Connections, client_connections};
 use crate::member::Process;
 use crate::member::in_sync::SyncCheck;
@@ -53,7 +53,7 @@ impl Metrics {
         }
     }
 
-    fn database(&self) -> Registry {
+    fn database(&self, audience: Audience) -> Registry {
         let mut registry = Registry::with_prefix("kotoba");
         let version = vec![("version", env!("CARGO_PKG_VERSION"))];
         registry.register(
@@ -76,25 +76,25 @@ impl Metrics {
         admission::register(&mut registry, &self.process.admission);
         self.requests.register(&mut registry);
         if let Some(running) = self.process.running() {
-            self.member(&mut registry, &running);
+            self.member(&mut registry, &running, audience);
         }
         registry
     }
 
-    fn member(&self, registry: &mut Registry, running: &MemberRuntime) {
+    fn member(&self, registry: &mut Registry, running: &MemberRuntime, audience: Audience) {
         groups::register(registry, &running.groups);
         running.groups.register(registry);
         cluster::register(registry, running);
         if let Some(gateway) = running.gateway() {
             gateway.outcomes().register(registry);
             gateway.remote_caches().register(registry);
-            automation::register(registry, &gateway.reported_runs());
+            automation::register(registry, &gateway.reported_runs(), audience);
         }
     }
 
-    fn encode(&self) -> Result<String, std::fmt::Error> {
+    fn encode(&self, audience: Audience) -> Result<String, std::fmt::Error> {
         let mut text = String::new();
-        prometheus_client::encoding::text::encode_registry(&mut text, &self.database())?;
+        prometheus_client::encoding::text::encode_registry(&mut text, &self.database(audience))?;
         let process = process::registry(self.begun);
         prometheus_client::encoding::text::encode(&mut text, &process)?;
         Ok(text)
@@ -126,8 +126,8 @@ impl Probes for Metrics {
         })
     }
 
-    fn metrics(&self, format: MetricsFormat) -> String {
-        match (self.encode(), format) {
+    fn metrics(&self, format: MetricsFormat, audience: Audience) -> String {
+        match (self.encode(audience), format) {
             (Ok(text), MetricsFormat::OpenMetrics) => text,
             (Ok(text), MetricsFormat::Text) => text::without_open_metrics(&text),
             (Err(error), _) => format!("# metrics cannot be encoded: {error}\n"),

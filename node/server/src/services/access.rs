@@ -23,7 +23,7 @@ use super::leaving;
 use crate::access::databases_of_user;
 use crate::access::table::Call;
 use crate::access::{Caller, Refusal, as_meant, is_own_hash};
-use crate::member::role_message;
+use crate::member::{OPEN_PEER_PORT, role_message};
 
 /// In characters.
 const PASSWORD_LENGTH: std::ops::RangeInclusive<usize> = 8..=256;
@@ -108,6 +108,9 @@ impl AccessService for ClientEndpoint {
             v1::ClientTls::Required => Some(ClientTls::Required),
             v1::ClientTls::Insecure => Some(ClientTls::Insecure),
         };
+        if anonymous.is_some_and(|role| role != Role::Admin) && !caller_of(&extensions)?.0.cluster_has_logins() {
+            self.check_peer_port().await?;
+        }
         let detail = format!(
             "the anonymous role {}, TLS for clients {}",
             stays_or(anonymous),
@@ -185,6 +188,21 @@ impl ClientEndpoint {
             .profiles
             .retain(|user, _| !catalogue.access.users.contains_key(user));
         Ok(Some(roles))
+    }
+
+    /// Refuses to require a login that a program on another machine could avoid.
+    async fn check_peer_port(&self) -> Result<(), Status> {
+        if self.process.config.peer_listen.ip().is_loopback() {
+            return Ok(());
+        }
+        let catalogue = super::backup::newest_catalogue(&*self.member()?).await?;
+        if catalogue.access.members_require_tls {
+            return Ok(());
+        }
+        Err(status(
+            Kind::Refused,
+            format!("a login would protect nothing, because {OPEN_PEER_PORT}"),
+        ))
     }
 
     fn check_private(&self, caller: &Caller) -> Result<(), Status> {

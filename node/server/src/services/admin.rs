@@ -67,6 +67,9 @@ impl AdminService for AdminEndpoint {
         Ok(Response::new(BootstrapResponse {
             cluster_id: request.cluster_id,
             member_id: member.0,
+            password_file: crate::member::first_access::password_file(&self.process.config)
+                .map(|file| file.display().to_string())
+                .unwrap_or_default(),
         }))
     }
 
@@ -265,6 +268,6 @@ fn founding_status(error: &FoundError) -> Status {
         FoundError::OtherCluster { .. } => Status::already_exists(text),
         FoundError::Invalid(_) => status(Kind::Invalid, text),
         FoundError::Assign { .. } | FoundError::Pending => status(Kind::Transient, text),
-        FoundError::Process(_) => Status::internal(text),
+        FoundError::Password(_) | FoundError::Process(_) => Status::internal(text),
     }
 }

@@ -78,11 +78,10 @@ where
         } = self.clone();
         Either::Right(Box::pin(async move {
             let identified = authorizer.identify(connection, login, call).await;
-            let admitted = identified.and_then(|caller| {
-                let caller = with_database_of_call(caller, call, request.headers());
-                caller.check_expiry(call)?;
-                caller.check(call).map(|()| caller)
-            });
+            let admitted = match identified.map(|caller| with_database_of_call(caller, call, request.headers())) {
+                Ok(caller) => check(&caller, call).await.map(|()| caller),
+                Err(refusal) => Err(refusal),
+            };
             match admitted {
                 Ok(caller) => {
                     request.extensions_mut().insert((caller, call));
@@ -92,6 +91,24 @@ where
             }
         }))
     }
+}
+
+async fn check(caller: &Caller, call: Call) -> Result<(), Refusal> {
+    caller.check_expiry(call)?;
+    caller.check(call)?;
+    // Reads and writes confirm the admission themselves, when they know their consistency level.
+    let is_privileged = matches!(call.need, Need::Admin | Need::Backup | Need::IssuerKeys);
+    if is_privileged && ![table::BOOTSTRAP, table::SET_LAST_RESORT].contains(&call) {
+        caller.confirm_admission().await?;
+    }
+    Ok(())
+}
+
+/// Refuses a call that this member has admitted by rights that were already outdated.
+pub async fn confirm_admission(extensions: &http::Extensions) -> Result<(), Status> {
+    let (caller, _) = caller_of(extensions)?;
+    let confirmed = caller.confirm_admission().await;
+    confirmed.map_err(|refusal| refusal_status(caller.process(), &refusal))
 }
 
 /// Returns the caller with the database that the audit log names for a call.
@@ -133,7 +150,8 @@ pub fn refusal_status(process: &Process, refusal: &Refusal) -> Status {
     let code = match refusal {
         Refusal::Starting if process.running().is_none() => return not_running(process),
         Refusal::Starting => return status(Kind::NoLeader, NO_MAJORITY),
-        Refusal::Later(_) | Refusal::UnknownKey | Refusal::TooManyConnections => {
+        Refusal::UnconfirmedRights(_) => return status(Kind::NoLeader, refusal.to_string()),
+        Refusal::Later(_) | Refusal::UnknownKey | Refusal::TooManyConnections | Refusal::RightsChanged => {
             return status(Kind::Transient, refusal.to_string());
         }
         Refusal::Role { .. }
@@ -175,6 +193,8 @@ pub fn refusal_failure(process: &Process, refusal: &Refusal) -> Failure {
             return Failure::new(code::UNAVAILABLE, process.why_not_running());
         }
         Refusal::Starting => return Failure::new(code::UNAVAILABLE, NO_MAJORITY),
+        Refusal::UnconfirmedRights(_) => code::UNAVAILABLE,
+        Refusal::RightsChanged => code::OUTDATED,
         Refusal::Later(_) => code::RATE_LIMIT,
         Refusal::UnknownKey => code::KEYS_PENDING,
         Refusal::TooManyConnections => code::BUSY,
@@ -247,7 +267,15 @@ impl Rights for Caller {
         checked.map_err(|refusal| Failure::new(code::FORBIDDEN, refusal))
     }
 
-    /// The failure is never transient, because rows may be refused after their statement has committed.
+    fn confirm_admission(&self) -> BoxFuture<'_, Result<(), Failure>> {
+        Box::pin(async move {
+            let confirmed = Caller::confirm_admission(self).await;
+            confirmed.map_err(|refusal| refusal_failure(self.process(), &refusal))
+        })
+    }
+
+    /// The failure is transient only while there are uncommitted writes, because rows may be refused after their statement has
+    /// committed.
     fn confirm<'a>(&'a self, database: &'a str, needed: Actions, writes: bool) -> BoxFuture<'a, Result<(), Failure>> {
         let call = if writes {
             table::WRITING_STATEMENT
@@ -255,6 +283,10 @@ impl Rights for Caller {
             table::STATEMENT
         };
         Box::pin(async move {
+            if writes {
+                let current = self.await_current_rights().await;
+                current.map_err(|refusal| refusal_failure(self.process(), &refusal))?;
+            }
             let confirmed = self.confirm_in(call, database, needed).await;
             confirmed.map_err(|refusal| Failure::new(code::FORBIDDEN, refusal))
         })

@@ -30,7 +30,7 @@ use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Code, Extensions, Request, Response, Status};
 
 use super::admitted::{busy, client_of};
-use super::authorized::{caller_of, while_authorized};
+use super::authorized::{caller_of, confirm_admission, while_authorized};
 use super::databases::chosen_database;
 use super::joining::{self, Purpose};
 use super::{convert, cypher, events, home_slots, leaving};
@@ -101,6 +101,7 @@ impl ClusterService for ClientEndpoint {
 
     async fn execute_operation(&self, request: Request<ExecuteOperationRequest>) -> Answer<ExecuteOperationResponse> {
         self.check_fitness(request.extensions())?;
+        confirm_admission(request.extensions()).await?;
         let gateway = self
             .database(request.metadata(), request.extensions(), Actions::WRITING)
             .await?;
@@ -165,6 +166,9 @@ impl ClusterService for ClientEndpoint {
             }
             query => query,
         };
+        if reading.needs_majority() {
+            confirm_admission(&admitted).await?;
+        }
         let ask = QueryRequest {
             reading,
             query: convert::query(query).map_err(invalid)?,
@@ -191,6 +195,7 @@ impl ClusterService for ClientEndpoint {
     }
 
     async fn get_history(&self, request: Request<GetHistoryRequest>) -> Answer<GetHistoryResponse> {
+        confirm_admission(request.extensions()).await?;
         let gateway = self
             .database(request.metadata(), request.extensions(), Actions::READING)
             .await?;

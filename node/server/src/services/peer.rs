@@ -8,21 +8,23 @@ use std::sync::atomic::Ordering;
 
 use futures::Stream;
 use futures::stream::FuturesUnordered;
+use kotoba_cluster::catalogue::rights::await_index;
 use kotoba_cluster::peers::clients::PEER_FORMAT;
 use kotoba_cluster::timestamps::oracle::Proof;
 use kotoba_cluster::timestamps::votes;
 use kotoba_proto::v1::change_replicas_request::Change;
 use kotoba_proto::v1::peer_service_server::PeerService;
 use kotoba_proto::v1::{
-    AssignRequest, AssignResponse, ChangeReplicasRequest, ChangeReplicasResponse, Envelope, GetLogEndsRequest,
-    GetLogEndsResponse, GetMetaVoteRequest, GetStatusResponse, GetTransactionRequest, GetTransactionResponse,
-    LastRunsRequest, LastRunsResponse, LeaderStatusRequest, ListConnectionsRequest, ListConnectionsResponse,
-    ListTransactionsRequest, ListTransactionsResponse, MetaAnswer, MetaCommand, NotedDigest, ObserveReplicasRequest,
-    ObserveReplicasResponse, ObservedReplica, PartPartition, PartitionRequest, PartitionResponse, PartitionsRequest,
-    PartitionsResponse, PassOnRequest, PassOnResponse, ProjectionHostRequest, ProjectionHostResponse,
-    ReadIndexesRequest, ReadIndexesResponse, ReplicaProgress, RunFragmentRequest, RunFragmentResponse, SavedVote,
-    StatementStatisticsRequest, StatementStatisticsResponse, TakeTimestampsRequest, TakeTimestampsResponse,
-    TellMarkRequest, TellMarkResponse, WriteFenceRequest, WriteFenceResponse,
+    AssignRequest, AssignResponse, AwaitCatalogueRequest, AwaitCatalogueResponse, ChangeReplicasRequest,
+    ChangeReplicasResponse, Envelope, GetLogEndsRequest, GetLogEndsResponse, GetMetaVoteRequest, GetStatusResponse,
+    GetTransactionRequest, GetTransactionResponse, LastRunsRequest, LastRunsResponse, LeaderStatusRequest,
+    ListConnectionsRequest, ListConnectionsResponse, ListTransactionsRequest, ListTransactionsResponse, MetaAnswer,
+    MetaCommand, NotedDigest, ObserveReplicasRequest, ObserveReplicasResponse, ObservedReplica, PartPartition,
+    PartitionRequest, PartitionResponse, PartitionsRequest, PartitionsResponse, PassOnRequest, PassOnResponse,
+    ProjectionHostRequest, ProjectionHostResponse, ReadIndexesRequest, ReadIndexesResponse, ReplicaProgress,
+    RunFragmentRequest, RunFragmentResponse, SavedVote, StatementStatisticsRequest, StatementStatisticsResponse,
+    TakeTimestampsRequest, TakeTimestampsResponse, TellMarkRequest, TellMarkResponse, WriteFenceRequest,
+    WriteFenceResponse,
 };
 use kotoba_raft::{Group, MembershipError, ProposeError};
 use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId, Timestamp};
@@ -151,10 +153,25 @@ impl PeerService for PeerEndpoint {
                 .partitions
                 .indexes_with_timestamps(last, &request.index_partitions)
         });
+        let rights = if request.wants_rights {
+            Some(running.rights.revision().await)
+        } else {
+            None
+        };
         Ok(Response::new(TakeTimestampsResponse {
             first: first.0,
             read_indexes,
+            rights,
         }))
+    }
+
+    async fn await_catalogue(&self, request: Request<AwaitCatalogueRequest>) -> Answer<AwaitCatalogueResponse> {
+        let request = request.into_inner();
+        let running = self.member(request.envelope.as_ref())?;
+        if !await_index(&running.catalogue, request.index).await {
+            return Err(Status::unavailable("the catalogue of this member is behind"));
+        }
+        Ok(Response::new(AwaitCatalogueResponse {}))
     }
 
     async fn get_meta_vote(&self, request: Request<GetMetaVoteRequest>) -> Answer<SavedVote> {

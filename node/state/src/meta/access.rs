@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::apply::Refusal;
-use super::command::Answer;
+use super::command::{Answer, encode};
 use super::issuers::{Issuer, IssuerChange};
 use super::roles::{RoleChange, Roles};
 
@@ -114,6 +114,12 @@ pub fn check_note(note: &str) -> Result<(), String> {
 }
 
 impl Access {
+    /// Returns a digest by which two members find out whether they know the same rights.
+    pub fn digest(&self) -> [u8; 32] {
+        let options = Vec::from_iter(self.issuers.values().map(|issuer| &issuer.options));
+        blake3::hash(&encode(&(self, &self.roles, &self.issuers, options))).into()
+    }
+
     pub(super) fn change(&mut self, change: &AccessChange) -> Result<Answer, Refusal> {
         self.apply(change)?;
         self.refuse_lockout().map(|()| Answer::Done)
@@ -257,6 +263,16 @@ mod tests {
         }
         assert!(!applies(&mut access, &set("more", Some(Role::Reader), None)));
         assert!(applies(&mut access, &set("0", Some(Role::Writer), None)));
+    }
+
+    #[test]
+    fn the_digest_covers_the_fields_that_are_stored_apart() {
+        let mut with_role = Access::default();
+        with_role.roles.roles.insert("editor".to_owned(), Default::default());
+        let mut with_issuer = Access::default();
+        with_issuer.issuers.insert("corp".to_owned(), Issuer::default());
+        assert_ne!(with_role.digest(), Access::default().digest());
+        assert_ne!(with_issuer.digest(), Access::default().digest());
     }
 
     #[test]

@@ -48,7 +48,10 @@ impl Catalogue {
     pub fn apply(&mut self, command: &Command) -> Result<Answer, Refusal> {
         let is_of_founding = matches!(
             command,
-            Command::Found { .. } | Command::NoteFoundingLevel(_) | Command::Grow(GrowthCommand::FoundAsOne)
+            Command::Found { .. }
+                | Command::FoundAccess(_)
+                | Command::NoteFoundingLevel(_)
+                | Command::Grow(GrowthCommand::FoundAsOne)
         );
         if self.settings.is_none() && !is_of_founding {
             return Err("the cluster is not founded yet".to_owned());
@@ -131,7 +134,9 @@ impl Catalogue {
             Command::BeginRestore(backup) => self.begin_restore(backup, None),
             Command::NoteLoaded { objects } => self.note_loaded(*objects),
             Command::AdvanceRestore(to) => self.advance_restore(to),
-            Command::ChangeAccess(change) => self.access.change(change),
+            // A founder that repeats its commands after a restart must not undo later changes.
+            Command::FoundAccess(_) if self.settings.is_some() => Ok(Answer::Done),
+            Command::FoundAccess(change) | Command::ChangeAccess(change) => self.access.change(change),
             Command::AnnounceAddresses { member, addresses } => self.announce_addresses(*member, addresses),
             Command::SetScale { replication_factor } => self.set_scale(*replication_factor),
             Command::InitializeScale(scale) => {

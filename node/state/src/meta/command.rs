@@ -263,6 +263,9 @@ pub enum Command {
         zone: String,
         host: String,
     },
+    /// Stores the first policy and users. It precedes `Found`, so that no client comes between, and has no effect afterwards.
+    /// It is sent only from format level 5.
+    FoundAccess(AccessChange),
 }
 
 /// The leader of a group, as its own members tell.

@@ -325,6 +325,7 @@ fn gives_something(command: &Command) -> bool {
         | Command::NoteLoaded { .. }
         | Command::AdvanceRestore(_)
         | Command::ChangeAccess(_)
+        | Command::FoundAccess(_)
         | Command::AnnounceAddresses { .. }
         | Command::SetScale { .. }
         | Command::InitializeScale(_)

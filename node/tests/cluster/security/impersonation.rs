@@ -3,7 +3,8 @@
 use std::io::{Read, Write};
 
 use kotoba_bolt::Version;
-use kotoba_harness::bolt::{BEGIN, Bolt, COMMIT, HELLO, last_word, map};
+use kotoba_graph::value::Value;
+use kotoba_harness::bolt::{BEGIN, Bolt, COMMIT, HELLO, LOGON, ROUTE, last_word, map};
 use kotoba_harness::request::{connect, send};
 use kotoba_harness::wait::run;
 use serde_json::json;
@@ -190,7 +191,7 @@ fn killing_its_own_connection_of_http_ends_the_transactions_that_an_application_
 }
 
 #[test]
-fn drivers_do_not_cache_home_databases_while_an_application_may_impersonate_users_who_have_one() {
+fn drivers_do_not_cache_home_databases_while_a_user_has_one() {
     run(async {
         let (secured, mut admin) = cluster_with_application().await;
         let allows_cache = || {
@@ -200,6 +201,26 @@ fn drivers_do_not_cache_home_databases_while_an_application_may_impersonate_user
         };
         assert!(!allows_cache());
         run_in(&mut admin, "system", &["REVOKE IMPERSONATE (clerk) ON DBMS FROM app"]);
+        assert!(!allows_cache(), "an admin can still impersonate the user");
+        run_in(&mut admin, "system", &["ALTER USER clerk REMOVE HOME DATABASE"]);
         assert!(allows_cache());
+
+        let mut driver = Bolt::open_by_manifest(secured.cluster.bolt(1), Version(5, 8));
+        driver.ask(HELLO, &[map([])]).unwrap();
+        let login = [
+            ("scheme", "basic"),
+            ("principal", "admin"),
+            ("credentials", &password("admin")),
+        ];
+        driver
+            .ask(LOGON, &[map(login.map(|(key, text)| (key, text.into())))])
+            .unwrap();
+        run_in(&mut admin, "system", &["ALTER USER clerk SET HOME DATABASE shop"]);
+        driver.send(
+            ROUTE,
+            &[map([]), Value::List(Vec::new()), map([("imp_user", "clerk".into())])],
+        );
+        assert_eq!(last_word(&driver.answer().unwrap_err()), "DatabaseUnavailable");
+        assert_eq!(driver.answer().unwrap_err().code, "CLOSED");
     });
 }

@@ -28,7 +28,11 @@ const WRITES: [&str; 11] = [
 ];
 
 pub fn bolt(secured: &Secured, user: &str, password: &str) -> Result<Bolt, String> {
-    let mut bolt = Bolt::open(secured.cluster.bolt(1));
+    bolt_at(secured, 1, user, password)
+}
+
+pub fn bolt_at(secured: &Secured, member: u64, user: &str, password: &str) -> Result<Bolt, String> {
+    let mut bolt = Bolt::open(secured.cluster.bolt(member));
     bolt.ask(HELLO, &[map([])]).unwrap();
     let token = [
         ("scheme", "basic".into()),

@@ -27,8 +27,10 @@ fn an_admin_creates_changes_and_drops_a_user_and_no_log_has_the_password() {
         );
         assert_eq!(admin.query("CREATE USER bob SET PASSWORD 'short'"), "ArgumentError");
         let listed = "SHOW USERS YIELD user, roles WHERE user IN ['ada', 'bob']";
-        assert_eq!(admin.query(listed), "'ada', ['writer']");
-        secured.until_all_agree().await;
+        assert_eq!(admin.query(listed), "'ada', ['none']");
+        let without_role = bolt(&secured, "ada", "first secret").err().unwrap();
+        assert!(without_role.starts_with("Forbidden"), "{without_role}");
+        assert_eq!(admin.query("GRANT ROLE writer TO ada"), "");
 
         let mut ada = bolt(&secured, "ada", "first secret").unwrap();
         assert_eq!(ada.query("CREATE (n) RETURN count(n)"), "1");

@@ -61,6 +61,8 @@ impl Cluster {
         let mut command = kotoba();
         command
             .env("LD_PRELOAD", self.path("faults.so"))
+            // The drivers for Java and JavaScript would otherwise wait two minutes for a silent member.
+            .env("KOTOBA_RECEIVE_TIMEOUT_S", "6")
             .env("HANG_FILE", self.hang_file(index))
             .env("SOURCE_IP", ports.peer.ip().to_string());
         let settings = format!(

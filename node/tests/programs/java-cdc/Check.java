@@ -135,6 +135,7 @@ public class Check {
         for (String command : List.of(
                 "CREATE USER owner SET PASSWORD 'correct horse' CHANGE NOT REQUIRED",
                 "GRANT ROLE admin TO owner",
+                "GRANT ROLE publisher TO bob",
                 "CREATE OR REPLACE ROLE agent",
                 "GRANT IMPERSONATE (bob) ON DBMS TO agent",
                 "GRANT ROLE publisher, agent TO ada")) {

@@ -103,7 +103,11 @@ impl AdminService for Process {
         let request = request.into_inner();
         let cluster_id = request.cluster_id.clone();
         let member_id = self.database.write(|state| state.found(&self.pod, request))?;
-        Ok(Response::new(v1::BootstrapResponse { cluster_id, member_id }))
+        Ok(Response::new(v1::BootstrapResponse {
+            cluster_id,
+            member_id,
+            ..Default::default()
+        }))
     }
 
     async fn rebalance(&self, _: Request<v1::RebalanceRequest>) -> Result<Response<v1::RebalanceResponse>, Status> {

@@ -115,6 +115,10 @@ impl Rights for DutyRights {
         self.owner.as_ref().map_or(client, |owner| client.as_user(owner, false))
     }
 
+    fn confirm_admission(&self) -> BoxFuture<'_, Result<(), Failure>> {
+        Box::pin(async { Ok(()) })
+    }
+
     fn require_some_database(&self) -> Result<(), Failure> {
         Ok(())
     }

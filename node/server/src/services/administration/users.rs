@@ -4,19 +4,21 @@ use kotoba_cypher::{Password, UserCommand, UserSettings};
 use kotoba_gateway::cypher::Failure;
 use kotoba_graph::value::{Properties, Value};
 use kotoba_state::meta::{
-    AccessChange, Actions, Catalogue, LEVEL_OF_TENANTS, PasswordHash, Profile, Role, RoleChange, check_database_name,
-    check_user_name,
+    AccessChange, Actions, Catalogue, LEVEL_OF_TENANTS, LEVEL_OF_USERS_WITHOUT_ROLES, PasswordHash, Profile, Role,
+    RoleChange, check_database_name, check_user_name,
 };
 
 use super::{database_name, endpoint_of, failure, forbidden, gateway_of, invalid, newest_catalogue, unless};
 use crate::access::table::{OWN_PASSWORD, USER_COMMAND};
 use crate::access::{Caller, databases_of_user};
 
-/// Programs expect that a new user can work with the default database. The first `GRANT ROLE` takes this role away.
+/// Returns the role of a user who was created without one.
 ///
-/// In a cluster with several databases, a new user is probably the tenant of another one. Older clusters keep their default.
+/// The programs of a cluster that an earlier release has founded rely on that release's default, which lets a new user write
+/// to the default database until the first `GRANT ROLE`.
 fn role_of_new_users(catalogue: &Catalogue) -> Role {
-    if catalogue.founding_level >= LEVEL_OF_TENANTS && catalogue.databases.existing().next().is_some() {
+    let has_tenants = catalogue.founding_level >= LEVEL_OF_TENANTS && catalogue.databases.existing().next().is_some();
+    if catalogue.founding_level >= LEVEL_OF_USERS_WITHOUT_ROLES || has_tenants {
         Role::None
     } else {
         Role::Writer

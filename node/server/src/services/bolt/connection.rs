@@ -30,7 +30,7 @@ use super::options::TransactionOptions;
 use super::outbox::Outbox;
 use super::{Bolt, metadata, route};
 use crate::access::table::{BOLT, Call};
-use crate::access::{Authorizer, Caller, Login};
+use crate::access::{Authorizer, Caller, Login, Refusal};
 use crate::listen::ConnectionHandle;
 use crate::member::Process;
 use crate::metrics::Requests;
@@ -82,6 +82,8 @@ struct Peer {
     version: Version,
     /// The client has chosen the version from a list.
     has_manifest: bool,
+    /// The greeting has allowed the driver to remember home databases.
+    caches_home_databases: bool,
     state: State,
     /// From the first statement on: a member that starts has no gateway yet.
     session: Option<Session>,
@@ -121,7 +123,7 @@ pub async fn serve(
     let (process, cancel) = (bolt.process.clone(), bolt.process.clients_cancel.clone());
     let login_by = Instant::now() + LOGIN_WITHIN;
     let Some(agreed) = cancel
-        .run_until_cancelled(timeout_at(login_by, handshake(&mut stream)))
+        .run_until_cancelled(timeout_at(login_by, handshake(&mut stream, &bolt.authorizer, &handle)))
         .await
     else {
         return Ok(());
@@ -141,6 +143,7 @@ pub async fn serve(
         client,
         version,
         has_manifest,
+        caches_home_databases: false,
         state: State::Connected,
         session: None,
         database: String::new(),
@@ -209,7 +212,11 @@ async fn release_when_terminated(session: &mut Option<Session>) {
 }
 
 /// Returns the version, and whether the client has chosen it from the manifest.
-async fn handshake(stream: &mut Box<dyn Transport>) -> io::Result<(Version, bool)> {
+async fn handshake(
+    stream: &mut Box<dyn Transport>,
+    authorizer: &Authorizer,
+    connection: &ConnectionHandle,
+) -> io::Result<(Version, bool)> {
     let mut bytes = [0; HANDSHAKE_BYTES];
     let (magic, proposals) = bytes.split_at_mut(MAGIC.len());
     stream.read_exact(magic).await?;
@@ -218,6 +225,16 @@ async fn handshake(stream: &mut Box<dyn Transport>) -> io::Result<(Version, bool
         return Err(io::Error::other("the client does not use the Bolt protocol"));
     }
     stream.read_exact(proposals).await?;
+    if authorizer.requires_tls_of(connection) {
+        let reason = Refusal::NoTls("drivers").to_string();
+        authorizer
+            .process
+            .audit
+            .write_refusal(connection.remote, "nothing", BOLT.path, &reason);
+        stream.write_all(&[0; 4]).await?;
+        stream.flush().await?;
+        return Err(io::Error::other(reason));
+    }
     if let Some(manifest) = Version::manifest_for(proposals) {
         stream.write_all(&manifest).await?;
         stream.flush().await?;
@@ -434,6 +451,9 @@ impl Peer {
         fields.finish("ROUTE")?;
         if self.is_in_transaction() {
             return Err(invalid("ROUTE cannot be sent inside a transaction"));
+        }
+        if asked.impersonated.is_some() && asked.database.is_none() {
+            self.check_home_cache()?;
         }
         self.options.impersonated = asked.impersonated;
         let database = self.admit(BOLT).await?.chosen_database(asked.database.as_deref());

@@ -25,21 +25,29 @@ const STALLED_REQUESTS_END_WITHIN: Duration = Duration::from_secs(2);
 /// drivers also apply the limit to sending a message, so a shorter one would fail large parameters on a slow link.
 const RECEIVE_TIMEOUT: Duration = Duration::from_secs(6);
 const RECEIVE_TIMEOUT_WITH_REGIONS: Duration = Duration::from_secs(10);
-/// With fewer than three members, no other could take over.
-const RECEIVE_TIMEOUT_WITHOUT_FAILOVER: Duration = Duration::from_secs(120);
+/// This is Neo4j's usual time. It applies if no other member could take over, or if the driver would repeat a commit.
+const LONG_RECEIVE_TIMEOUT: Duration = Duration::from_secs(120);
+/// The drivers that report an unknown outcome when their connection times out during a commit. Those for Java and JavaScript
+/// run the transaction again instead, so a stall of a few seconds would apply it twice.
+const DRIVERS_THAT_REPEAT_NO_COMMIT: [&str; 1] = ["neo4j-python/"];
 
 /// Returns the time after which a driver should give up a connection on which it waits and receives nothing.
-pub fn receive_timeout(process: &Process) -> Duration {
+pub fn receive_timeout(process: &Process, driver: &str) -> Duration {
+    let repeats_no_commit = DRIVERS_THAT_REPEAT_NO_COMMIT
+        .iter()
+        .any(|name| driver.starts_with(name));
     let catalogue = process
         .running()
         .map(|running| running.catalogue.get())
         .unwrap_or_default();
-    let automatic = if catalogue.has_regions() {
+    let automatic = if !repeats_no_commit {
+        LONG_RECEIVE_TIMEOUT
+    } else if catalogue.has_regions() {
         RECEIVE_TIMEOUT_WITH_REGIONS
     } else if catalogue.members.values().filter(|member| member.meta_voter).count() >= 3 {
         RECEIVE_TIMEOUT
     } else {
-        RECEIVE_TIMEOUT_WITHOUT_FAILOVER
+        LONG_RECEIVE_TIMEOUT
     };
     process.config.receive_timeout.unwrap_or(automatic)
 }

@@ -41,6 +41,23 @@ impl Guard<'_> {
         }
     }
 
+    /// Refuses a GET by a page whose name resolves to loopback. Such a request has no origin, because the browser takes the
+    /// member for the page's own site.
+    pub fn check_host(&self, remote: IpAddr, headers: &HeaderMap) -> Result<(), String> {
+        let Some(host) = headers.get(header::HOST).filter(|_| remote.is_loopback()) else {
+            return Ok(());
+        };
+        let host = String::from_utf8_lossy(host.as_bytes()).to_lowercase();
+        let is_of_host = |origin: &String| origin.split_once("://").is_some_and(|(_, page)| page == host);
+        if self.is_own_name(name_in(&host)) || self.config.allowed_origins.iter().any(is_of_host) {
+            return Ok(());
+        }
+        Err(format!(
+            "this member is not called {:?}: use localhost or an IP address, or add the name to bolt.allowed_origins",
+            shortened(&host)
+        ))
+    }
+
     fn allows(&self, origin: &str, host: &str) -> bool {
         let is_member = |page: &str| {
             let page = page

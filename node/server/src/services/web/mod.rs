@@ -27,7 +27,7 @@ use super::bolt::{Accepted, BOLT_CLIENTS, Bolt, Upgrade};
 use crate::access::table::{self, Need};
 use crate::access::{Authorizer, Login};
 use crate::listen::ConnectionHandle;
-use crate::listen::http::probe_routes;
+use crate::listen::http::{Audience, probe_routes};
 use crate::member::{Process, addresses};
 use crate::metrics::Metrics;
 
@@ -195,6 +195,18 @@ async fn authorize(State(web): State<Web>, route: MatchedPath, mut request: Requ
     let Some(call) = table::find(&table::HTTP, route.as_str()) else {
         return refusal(StatusCode::FORBIDDEN, "no role may use this path");
     };
+    if call == table::METRICS {
+        if let Err(reason) = web.guard().check_host(connection(&request).remote, request.headers()) {
+            return web.forbid(&request, &reason);
+        }
+        let audience = audience_of(
+            &web.authorizer,
+            connection(&request).clone(),
+            Login::of(request.headers()),
+        )
+        .await;
+        request.extensions_mut().insert(audience);
+    }
     if call.need != Need::Nothing && request.method() != Method::OPTIONS {
         match web
             .authorizer
@@ -206,6 +218,18 @@ async fn authorize(State(web): State<Web>, route: MatchedPath, mut request: Requ
         }
     }
     next.run(request).await
+}
+
+/// A scraper needs no login, and gets the metrics even if its login is refused.
+async fn audience_of(authorizer: &Arc<Authorizer>, connection: Arc<ConnectionHandle>, login: Login) -> Audience {
+    let is_anonymous = matches!(login, Login::None) && connection.chain().is_none();
+    let is_admin = if is_anonymous {
+        authorizer.is_open()
+    } else {
+        let identified = authorizer.identify(connection, login, table::METRICS).await;
+        identified.is_ok_and(|caller| caller.may(Need::Admin))
+    };
+    if is_admin { Audience::Admin } else { Audience::Anyone }
 }
 
 const NO_SNIFFING: header::HeaderValue = header::HeaderValue::from_static("nosniff");

@@ -3,7 +3,7 @@
 use std::sync::atomic::Ordering;
 
 use kotoba_bolt::Metadata;
-use kotoba_gateway::cypher::Failure;
+use kotoba_gateway::cypher::{Failure, code};
 use kotoba_graph::value::Value;
 
 use super::{Peer, State};
@@ -20,8 +20,8 @@ impl Peer {
         let mut fields = Fields::new(extra);
         let user_agent = fields.text("user_agent")?.unwrap_or_default();
         self.needs_neo4j_5 = kotoba_gateway::needs_neo4j_5(&user_agent);
-        // This describes the driver's library, and asks for nothing.
-        fields.map("bolt_agent")?;
+        // An application can replace the user agent, but not this description of the driver's library.
+        let product = Fields::new(fields.map("bolt_agent")?.unwrap_or_default()).text("product")?;
         self.default_filter = Filter::take_from(&mut fields)?;
         if let Some(context) = fields.map("routing")? {
             self.consistency = Choice::of_address(&context)?;
@@ -39,7 +39,7 @@ impl Peer {
         fields.finish("HELLO")?;
         self.process.connections.add(self.client, &self.handle, &user_agent);
 
-        let mut answer = self.greeting();
+        let mut answer = self.greeting(product.as_ref().unwrap_or(&user_agent));
         // The answer names the patches that apply, so a driver knows that the others were declined.
         if !self.out.packer.dialect.is_utc && patches.iter().any(|patch| patch == "utc") {
             self.out.packer.dialect.is_utc = true;
@@ -67,22 +67,34 @@ impl Peer {
     /// Returns whether it is safe for drivers to remember the home databases of users.
     ///
     /// Some drivers for Python and Go leave out the impersonated user when they renew the routing table of a remembered database.
-    /// They then run the transaction in the home database of the user who has logged in.
+    /// They then run the transaction in the home database of the user who has logged in. An admin may impersonate without a
+    /// privilege, and the greeting precedes the login, so any home database makes it unsafe.
     fn may_cache_home_databases(&self) -> bool {
-        // A driver remembers only while all its connections allow it, so a member that is starting can leave this to the others.
-        let Some(running) = self.process.started() else {
-            return true;
-        };
-        let roles = &running.catalogue.get().access.roles;
-        !(roles.mention_impersonation() && roles.profiles.values().any(|profile| profile.home.is_some()))
+        let running = self.process.started().filter(|running| running.has_gateway());
+        running.is_some_and(|running| {
+            let profiles = &running.catalogue.get().access.roles.profiles;
+            profiles.values().all(|profile| profile.home.is_none())
+        })
     }
 
-    fn greeting(&self) -> Metadata {
-        let receive_timeout_s = leaving::receive_timeout(&self.process).as_secs().cast_signed();
+    /// Ends a connection whose greeting has allowed what is no longer safe. A driver stops remembering home databases as soon
+    /// as one of its connections forbids it.
+    pub(super) fn check_home_cache(&mut self) -> Result<(), Failure> {
+        if !self.caches_home_databases || self.may_cache_home_databases() {
+            return Ok(());
+        }
+        self.state = State::Closed;
+        let message = "a user has been given a home database since this connection was opened: connect again";
+        Err(Failure::new(code::UNAVAILABLE, message))
+    }
+
+    fn greeting(&mut self, driver: &str) -> Metadata {
+        let receive_timeout_s = leaving::receive_timeout(&self.process, driver).as_secs().cast_signed();
         let mut hints = metadata::of([("connection.recv_timeout_seconds", receive_timeout_s.into())]);
         // Every member serves every request. Without this hint, a driver asks the address that it was given for the name of the
         // database before each transaction.
-        if self.version.names_database() && self.may_cache_home_databases() {
+        self.caches_home_databases = self.version.names_database() && self.may_cache_home_databases();
+        if self.caches_home_databases {
             hints.insert("ssr.enabled".to_owned(), true.into());
         }
         let mut answer = metadata::of([

@@ -40,6 +40,9 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Writable")].reason
       name: Mode
       type: string
+    - jsonPath: .status.security.adminSecret
+      name: Password-Secret
+      type: string
     - jsonPath: .status.conditions[?(@.type=="Balanced")].status
       name: Balanced
       priority: 1
@@ -61,8 +64,9 @@ spec:
             properties:
               access:
                 description: |-
-                  Requires clients to log in. With `access: {}`, the only user is admin. By default, every client has the role
-                  Admin without a login. Removing this field does not open the cluster again; set `anonymous: Admin` for that.
+                  The users, and the role of clients that do not log in. Without this field, a new cluster requires a login, and
+                  the password of its user admin is in the Secret NAME-admin. An existing cluster then keeps its users and its
+                  policy, so one that was created before 0.6.0 may be open. `anonymous: Admin` opens a cluster to every client.
                 nullable: true
                 properties:
                   anonymous:
@@ -783,7 +787,9 @@ spec:
                     nullable: true
                     properties:
                       backup:
-                        description: 'The id of the backup. Default: latest.'
+                        description: |-
+                          The id of the backup. If it is set without `to`, no archived changes are applied. By default, the newest backup
+                          is restored with all changes that were archived after it.
                         maxLength: 64
                         minLength: 1
                         nullable: true
@@ -1089,8 +1095,9 @@ spec:
                           rule: '!has(self.account) || (has(self.url) && self.url.startsWith(''az:''))'
                       to:
                         description: |-
-                          Also applies the archived changes up to this time, such as 2027-01-14T09:30:00Z, or up to this timestamp, or all
-                          of them with `latest`. The archive is written by a KotobaBackupSchedule with continuous: true.
+                          Applies the archived changes up to this time, such as 2027-01-14T09:30:00Z, or up to this timestamp, or all of
+                          them with `latest`. The archive is written by a KotobaBackupSchedule with continuous: true. By default, all
+                          archived changes are applied, unless `backup` is set or the cluster is a follower.
                         maxLength: 64
                         minLength: 1
                         nullable: true
@@ -2009,8 +2016,7 @@ spec:
                     default: Manual
                     description: |-
                       With Manual, you name the lost member in the annotation kotoba.dev/replace-member, or drain it. With Automatic,
-                      a new member replaces it after afterSeconds, and members also leave the Kubernetes nodes that Karpenter or the
-                      cluster autoscaler is about to remove. Default Manual.
+                      a new member replaces it after afterSeconds. Default Manual.
                     enum:
                     - Manual
                     - Automatic
@@ -2346,7 +2352,7 @@ spec:
               rule: '!has(self.topology) || !has(self.topology.regions) || self.replicas == 0 || size(self.topology.regions) <= self.replicas'
             - message: 'each of topology.regions needs a copy of every partition, and none may hold half of the copies: set replicationFactor to at least the number of regions, and not to 4 with three regions'
               rule: '!has(self.topology) || !has(self.topology.regions) || (has(self.replicationFactor) && !(has(self.autoScale) && self.autoScale) ? self.replicationFactor >= size(self.topology.regions) && (self.replicationFactor != 4 || size(self.topology.regions) == 4) : size(self.topology.regions) <= 3)'
-            - message: 'the database would let any login in: set spec.access, name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true'
+            - message: 'expose needs a protection that the spec states: set spec.access to {}, name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true'
               rule: '!has(self.expose) || self.expose.openToAll || (has(self.access) && self.access.anonymous == ''None'') || (has(self.expose.sourceRanges) && size(self.expose.sourceRanges) > 0 && self.expose.sourceRanges.all(range, !range.endsWith(''/0'')))'
           status:
             default:
@@ -3002,6 +3008,10 @@ spec:
                 description: The state of TLS and access control.
                 nullable: true
                 properties:
+                  adminSecret:
+                    description: Name of the Secret whose key `password` holds the password of the user admin.
+                    nullable: true
+                    type: string
                   anonymous:
                     description: The role of clients that do not log in.
                     enum:

@@ -39,6 +39,14 @@ pub const TEMPLATE_DIGEST_ANNOTATION: &str = "kotoba.dev/template-digest";
 pub const MOVE_ANNOTATION: &str = "kotoba.dev/move";
 /// On a claim: the id of the cluster whose `spec.bootstrap` has finished on its disk, a slash, and a digest of that source.
 pub const BOOTSTRAP_ANNOTATION: &str = "kotoba.dev/bootstrapped";
+/// On a claim: the id of the cluster on its disk, if the operator founded that cluster to require a login.
+pub const FOUNDED_CLOSED_ANNOTATION: &str = "kotoba.dev/founded-closed";
+/// On the pod template and so on a pod: the member refuses anonymous clients although the spec has no `access`.
+pub const CLOSED_BY_DEFAULT_ANNOTATION: &str = "kotoba.dev/closed-by-default";
+/// On a pod: `true` keeps Karpenter from removing its Kubernetes node to save cost or to update it.
+pub const DO_NOT_DISRUPT_ANNOTATION: &str = "karpenter.sh/do-not-disrupt";
+/// The label of the Kubernetes nodes that Karpenter manages.
+pub const NODE_POOL_LABEL: &str = "karpenter.sh/nodepool";
 /// The taint by which a person marks a Kubernetes node for removal.
 pub const REMOVAL_TAINT: &str = "kotoba.dev/remove";
 /// The taints by which Karpenter and the cluster autoscaler do so.
@@ -85,7 +93,7 @@ pub const BACKUP_KEYS: [&str; 2] = ["backup.crt", "backup.key"];
 pub const PASSWORD_KEY: &str = "password";
 /// The source of a user begins with this if a KotobaUser manages it.
 pub const SOURCE_OF_RESOURCES: &str = "KotobaUser/";
-/// The user that `spec.access` always has.
+/// The user that every new cluster has.
 pub const ADMIN: &str = "admin";
 
 /// A cluster's name in its namespace, from which all others follow.

@@ -355,6 +355,9 @@ async fn apply(
             let metadata = valid.common_claim_metadata();
             refusals.note(apply::label_claim(client, &valid.name.namespace, claim, &metadata).await)?;
         }
+        for pod in &plan.unprotected_pods {
+            refusals.note(apply::protect_pod(client, &valid.name, pod).await)?;
+        }
         growth_refusals = grow_claims(client, &valid.name, &plan.growth).await;
         set_is_unseen = Box::pin(apply_objects(&applier, &objects, observed, &mut refusals)).await?;
         if let Some(job) = observed

@@ -39,14 +39,15 @@
   resources: [networkpolicies]
   verbs: [get, list, watch, create, patch, delete]
 # Deleted to be made anew from a newer template, one at a time. Created only as a dry run, to have spec.podTemplate judged.
+# Patched only with the annotation that keeps Karpenter from removing the node of a local volume.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get, list, watch, create, delete]
+  verbs: [get, list, watch, create, patch, delete]
 # A member that serves is evicted instead, so that an update and the drain of a node never stop two members at once.
 - apiGroups: [""]
   resources: [pods/eviction]
   verbs: [create]
-# Given other CPU and memory where they run. Nothing else of a pod is ever changed.
+# Given other CPU and memory where they run.
 - apiGroups: [""]
   resources: [pods/resize]
   verbs: [patch]

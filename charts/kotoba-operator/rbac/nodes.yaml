@@ -3,7 +3,7 @@
 - apiGroups: [""]
   resources: [nodes]
   verbs: [get, list, watch]
-# A volume is read only if its pod has no node or must leave it, to tell whether the volume is tied to that node.
+# A volume is read only if its pod has no node, must leave it or is on one of Karpenter, to tell whether the volume is tied to that node.
 - apiGroups: [""]
   resources: [persistentvolumes]
   verbs: [get]

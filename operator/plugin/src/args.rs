@@ -179,7 +179,7 @@ pub struct RestoreArgs {
     /// The name of the restored database, which must not exist. Default: its name in the backup
     #[arg(long, value_name = "NAME")]
     pub new_name: Option<String>,
-    /// Also apply the archived changes up to this time
+    /// Apply the archived changes up to this time. Default: all of them, or none with --backup
     #[arg(long, value_name = "TIME")]
     pub to: Option<String>,
     /// The id of the backup, as `backups` lists it. Default: the newest backup of this cluster

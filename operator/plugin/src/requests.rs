@@ -40,12 +40,9 @@ pub async fn move_member(kubernetes: &Kubernetes, args: MoveArgs) -> Result<Stri
         return Err(no_member());
     }
     let requested = MoveCause::Requested.as_str();
-    if args.cancel
-        && claim
-            .annotations()
-            .get(MOVE_ANNOTATION)
-            .is_none_or(|cause| cause != requested)
-    {
+    let cancellable = [requested, MoveCause::Autoscaler.as_str()];
+    let cause = claim.annotations().get(MOVE_ANNOTATION);
+    if args.cancel && cause.is_none_or(|cause| !cancellable.contains(&cause.as_str())) {
         return Err(Error::Refused(format!(
             "no move of {pod} is requested; to stop a move that an edit of spec.storage began, take that edit back"
         )));

@@ -7,7 +7,9 @@ use serde_json::json;
 
 use super::{Error, Refusals};
 use crate::crd::Metadata;
-use crate::names::{BOOTSTRAP_ANNOTATION, ClusterName, DISK_ANNOTATION, MEMBER_ANNOTATION, MOVE_ANNOTATION};
+use crate::names::{
+    BOOTSTRAP_ANNOTATION, ClusterName, DISK_ANNOTATION, FOUNDED_CLOSED_ANNOTATION, MEMBER_ANNOTATION, MOVE_ANNOTATION,
+};
 use crate::observe::MoveCause;
 use crate::plan::{ClaimGrowth, ClaimMark, MoveMark};
 use crate::refusal::refusal;
@@ -32,6 +34,9 @@ pub async fn mark_claims(
         }});
         if let Some(note) = &mark.bootstrapped {
             patch["metadata"]["annotations"][BOOTSTRAP_ANNOTATION] = json!(note);
+        }
+        if let Some(cluster_id) = &mark.founded_closed {
+            patch["metadata"]["annotations"][FOUNDED_CLOSED_ANNOTATION] = json!(cluster_id);
         }
         let patched = api.patch(&claim, &PatchParams::default(), &Patch::Merge(patch)).await;
         let patched = patched.map_err(|source| Error::Object {

@@ -1,4 +1,4 @@
-//! CPU and memory of a running pod, through the subresource that Kubernetes has for it. Nothing else of a pod is ever changed.
+//! CPU and memory of a running pod, through the subresource that Kubernetes has for it.
 
 use k8s_openapi::api::core::v1::Pod;
 use kube::Client;

@@ -370,6 +370,7 @@ impl Jobs<'_> {
             Some(("az", _)) => "AZURE_STORAGE_ENDPOINT",
             Some(_) | None => "AWS_ENDPOINT_URL",
         };
+        // Only images before 0.6.0 read this. Later ones always refuse to open data that needed a login.
         let refuses_opening = task.name == RESTORE && self.cluster.security.access.is_none();
         let variables = [
             (endpoint_variable, store.endpoint.clone()),

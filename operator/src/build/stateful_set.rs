@@ -17,7 +17,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
 use super::{metadata, pod, selector, with};
 use crate::crd::{Config, MemberTls, Role};
-use crate::names::{DATA_VOLUME, TLS_DIRECTORY};
+use crate::names::{CLOSED_BY_DEFAULT_ANNOTATION, DATA_VOLUME, TLS_DIRECTORY};
 use crate::observe::Observed;
 use crate::plan::Plan;
 use crate::platform::Platform;
@@ -25,7 +25,7 @@ use crate::recipe::{Compute, Recipe};
 use crate::validate::{FIRST_DEFAULT_MEMORY, PLANNED_MEMORY_MIB, ValidatedCluster, former_default_memory, quantity};
 
 pub(super) fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platform: &Platform) -> StatefulSet {
-    let spec = StatefulSetSpec {
+    let mut spec = StatefulSetSpec {
         replicas: Some(i32::try_from(plan.replicas).expect("the spec allows at most 100 members")),
         service_name: Some(cluster.name.peer_service()),
         selector: selector(cluster),
@@ -52,6 +52,11 @@ pub(super) fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan
         volume_claim_templates: Some(vec![claim_template(cluster, observed)]),
         ..StatefulSetSpec::default()
     };
+    if cluster.security.is_closed_by_default() {
+        let metadata = spec.template.metadata.get_or_insert_default();
+        let annotations = metadata.annotations.get_or_insert_default();
+        annotations.insert(CLOSED_BY_DEFAULT_ANNOTATION.to_owned(), "true".to_owned());
+    }
     let seen = observed.stateful_set.as_ref();
     StatefulSet {
         // One that was seen is changed and never made anew: it may end between the look and this write, as when it is to
@@ -68,11 +73,9 @@ pub(super) fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan
 /// What a member goes by until it has the catalogue, which holds these things from then on: so they are not in the recipe.
 pub(super) fn security(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan) -> Vec<(&'static str, String)> {
     let is_required = plan.member_tls != MemberTls::Offered;
-    // A cluster that cannot have users yet would refuse all its clients.
-    let anonymous = cluster
-        .security
-        .anonymous()
-        .filter(|_| is_required || observed.recorded.cluster_id.is_none());
+    // A cluster that cannot have users yet would refuse all its clients, unless it has never had any.
+    let may_refuse = is_required || observed.recorded.cluster_id.is_none() || cluster.security.is_closed_by_default();
+    let anonymous = cluster.security.anonymous().filter(|_| may_refuse);
     let is_in_force = |role: &Role| {
         let recorded = observed
             .recorded

@@ -205,6 +205,10 @@ pub struct SecuritySummary {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub anonymous: Option<Role>,
 
+    /// Name of the Secret whose key `password` holds the password of the user admin.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub admin_secret: Option<String>,
+
     /// When the certificate that is presented to clients expires.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_expires: Option<Time>,

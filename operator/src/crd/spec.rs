@@ -65,6 +65,7 @@ fn quantity_schema() -> Value {
         type_ = "string",
         json_path = r#".status.conditions[?(@.type=="Writable")].reason"#
     ),
+    printcolumn(name = "Password-Secret", type_ = "string", json_path = ".status.security.adminSecret"),
     printcolumn(
         name = "Balanced",
         type_ = "string",
@@ -112,7 +113,7 @@ fn quantity_schema() -> Value {
     validation = Rule::new("!has(self.topology) || !has(self.topology.regions) || (has(self.replicationFactor) && !(has(self.autoScale) && self.autoScale) ? self.replicationFactor >= size(self.topology.regions) && (self.replicationFactor != 4 || size(self.topology.regions) == 4) : size(self.topology.regions) <= 3)")
         .message("each of topology.regions needs a copy of every partition, and none may hold half of the copies: set replicationFactor to at least the number of regions, and not to 4 with three regions"),
     validation = Rule::new("!has(self.expose) || self.expose.openToAll || (has(self.access) && self.access.anonymous == 'None') || (has(self.expose.sourceRanges) && size(self.expose.sourceRanges) > 0 && self.expose.sourceRanges.all(range, !range.endsWith('/0')))")
-        .message("the database would let any login in: set spec.access, name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true")
+        .message("expose needs a protection that the spec states: set spec.access to {}, name the networks of your clients in expose.sourceRanges, or set expose.openToAll to true")
 )]
 pub struct KotobaClusterSpec {
     /// Number of members. A member is a database process with its own disk. Raising the number adds members and moves
@@ -217,8 +218,9 @@ pub struct KotobaClusterSpec {
     #[serde(default)]
     pub network_policy: NetworkPolicyOptions,
 
-    /// Requires clients to log in. With `access: {}`, the only user is admin. By default, every client has the role
-    /// Admin without a login. Removing this field does not open the cluster again; set `anonymous: Admin` for that.
+    /// The users, and the role of clients that do not log in. Without this field, a new cluster requires a login, and
+    /// the password of its user admin is in the Secret NAME-admin. An existing cluster then keeps its users and its
+    /// policy, so one that was created before 0.6.0 may be open. `anonymous: Admin` opens a cluster to every client.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub access: Option<Access>,
 
@@ -301,8 +303,7 @@ impl Default for Update {
 #[serde(rename_all = "camelCase")]
 pub struct Replacement {
     /// With Manual, you name the lost member in the annotation kotoba.dev/replace-member, or drain it. With Automatic,
-    /// a new member replaces it after afterSeconds, and members also leave the Kubernetes nodes that Karpenter or the
-    /// cluster autoscaler is about to remove. Default Manual.
+    /// a new member replaces it after afterSeconds. Default Manual.
     #[serde(default)]
     pub mode: ReplacementMode,
 

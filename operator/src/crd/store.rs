@@ -155,7 +155,8 @@ pub struct Recovery {
     /// Where the backup is stored.
     pub store: Store,
 
-    /// The id of the backup. Default: latest.
+    /// The id of the backup, which is restored without archived changes unless `to` is set. By default, and with
+    /// `latest`, the newest backup is restored with all changes that were archived after it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 64))]
     pub backup: Option<String>,
@@ -165,8 +166,9 @@ pub struct Recovery {
     #[schemars(length(min = 1, max = 256))]
     pub cluster_id: Option<String>,
 
-    /// Also applies the archived changes up to this time, such as 2027-01-14T09:30:00Z, or up to this timestamp, or all
-    /// of them with `latest`. The archive is written by a KotobaBackupSchedule with continuous: true.
+    /// Applies the archived changes up to this time, such as 2027-01-14T09:30:00Z, or up to this timestamp, or all of
+    /// them with `latest`. The archive is written by a KotobaBackupSchedule with continuous: true. By default, all
+    /// archived changes are applied, unless `backup` gives an id or the cluster is a follower.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 64))]
     pub to: Option<String>,

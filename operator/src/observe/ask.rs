@@ -29,7 +29,7 @@ pub async fn ask_database(admin: &Admin, cluster: &ValidatedCluster, mut observe
         Some(cluster_id) => ask_status(admin, name, &observed, &cluster_id).await,
     };
     ask_read_replicas(admin, name, &mut observed).await;
-    if cluster.security.access.is_some() {
+    if cluster.security.access.is_some() || observed.founded_closed().next().is_some() {
         observed.users = ask_users(admin, name, &observed).await;
     }
     if has_issuer_condition(&observed.recorded) {

@@ -50,7 +50,7 @@ pub struct Observed {
     pub refused_pods: BTreeMap<u32, String>,
     pub database: Database,
     pub secrets: Secrets,
-    /// By name. Only asked for where the spec has users, and members require TLS.
+    /// By name. Only asked for where the operator may keep users, and members require TLS.
     pub users: Option<BTreeMap<String, StoredUser>>,
     pub issuers: Issuers,
     pub backups: Backups,
@@ -87,6 +87,12 @@ impl Observed {
     pub fn has_owned_claims(&self) -> bool {
         let mut claims = self.slots.values().filter_map(|slot| slot.claim.as_ref());
         self.stateful_set.as_ref().is_some_and(|set| set.owns_claims) || claims.any(|claim| claim.is_owned)
+    }
+
+    /// Returns the ids of the clusters that the claims say were founded closed.
+    pub fn founded_closed(&self) -> impl Iterator<Item = &str> {
+        let claims = self.slots.values().filter_map(|slot| slot.claim.as_ref());
+        claims.filter_map(|claim| claim.founded_closed.as_deref())
     }
 
     /// The clusters that members on the disks belong to, each with the first slot that has one.
@@ -155,6 +161,8 @@ pub struct StatefulSet {
     pub recipe: Option<Recipe>,
     /// It takes its claims with it when it is deleted. One that an earlier operator made may.
     pub owns_claims: bool,
+    /// Its new pods refuse anonymous clients although the spec has no `access`.
+    pub is_closed_by_default: bool,
 }
 
 impl StatefulSet {
@@ -205,6 +213,10 @@ pub struct Pod {
     pub lacks_image: bool,
     /// Its Kubernetes node is marked for removal, and its volume can follow it to another one.
     pub must_leave_node: bool,
+    /// Its volume is tied to a Kubernetes node that Karpenter may remove, and it does not forbid that yet.
+    pub lacks_protection: bool,
+    /// It refuses anonymous clients although the spec had no `access`.
+    pub is_closed_by_default: bool,
 }
 
 /// A change of CPU and memory that is not done, in Kubernetes' words.
@@ -225,6 +237,7 @@ pub struct Host {
     pub state: HostState,
     /// The keys of the taints that mark it for removal.
     pub removal_taints: Vec<String>,
+    pub is_managed_by_karpenter: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -260,8 +273,10 @@ pub struct Claim {
     pub lost_host: Option<String>,
     /// Its volume can be used only on `lost_host`.
     pub is_stranded: bool,
-    /// Its volume can be used only on a Kubernetes node that is marked for removal.
-    pub is_on_marked_node: bool,
+    /// Its volume can be used only on a Kubernetes node that is marked for removal. The cause tells who has marked it.
+    pub node_removal: Option<MoveCause>,
+    /// The id of the cluster on its disk, if that was founded closed.
+    pub founded_closed: Option<String>,
     /// The value of the annotation that names the finished `spec.bootstrap`.
     pub bootstrapped: Option<String>,
     /// It lacks some of `spec.commonMetadata`.
@@ -290,8 +305,10 @@ pub enum MoveCause {
     /// The spec no longer names the class of this volume.
     DefaultClass,
     Size,
-    /// Its Kubernetes node is marked for removal.
+    /// A person has marked its Kubernetes node for removal.
     Node,
+    /// An autoscaler has marked its Kubernetes node for removal.
+    Autoscaler,
     /// A user has asked for it.
     Requested,
 }
@@ -304,6 +321,7 @@ impl MoveCause {
             MoveCause::DefaultClass => "default-class",
             MoveCause::Size => "size",
             MoveCause::Node => "node",
+            MoveCause::Autoscaler => "autoscaler",
             MoveCause::Requested => "requested",
         }
     }
@@ -314,6 +332,7 @@ impl MoveCause {
             MoveCause::DefaultClass,
             MoveCause::Size,
             MoveCause::Node,
+            MoveCause::Autoscaler,
             MoveCause::Requested,
         ];
         causes.into_iter().find(|cause| cause.as_str() == text)

@@ -7,7 +7,7 @@ use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 use kube::ResourceExt;
 
 use super::{Host, HostState, Pod, ResizeState};
-use crate::names::{CONTAINER, OPERATOR, RECIPE_ANNOTATION};
+use crate::names::{CLOSED_BY_DEFAULT_ANNOTATION, CONTAINER, OPERATOR, RECIPE_ANNOTATION};
 use crate::recipe::{Compute, Recipe};
 
 /// One kill may be an accident that a restart repairs.
@@ -58,6 +58,8 @@ pub(super) fn of_pod(pod: &KubePod, hosts: &BTreeMap<String, Host>) -> Pod {
         host,
         trouble: trouble(pod),
         must_leave_node: false,
+        lacks_protection: false,
+        is_closed_by_default: pod.annotations().contains_key(CLOSED_BY_DEFAULT_ANNOTATION),
         is_out_of_memory: !ready && all_containers(pod).any(keeps_running_out_of_memory),
         lacks_image: all_containers(pod)
             .filter_map(|container| container.state.as_ref()?.waiting.as_ref()?.reason.as_deref())

@@ -20,8 +20,8 @@ use super::refused::refused_pods;
 use super::{Claim, Host, HostState, MoveCause, NotedDisk, Observed, Slot, StatefulSet};
 use crate::crd::{ConditionType, KotobaClusterStatus, Metadata, RecoveryState, Topology};
 use crate::names::{
-    BOOTSTRAP_ANNOTATION, ClusterName, DATA_VOLUME, DISK_ANNOTATION, ISSUER_TASK, MEMBER_ANNOTATION, MOVE_ANNOTATION,
-    PROTECTION_ANNOTATION,
+    BOOTSTRAP_ANNOTATION, CLOSED_BY_DEFAULT_ANNOTATION, ClusterName, DATA_VOLUME, DISK_ANNOTATION,
+    FOUNDED_CLOSED_ANNOTATION, ISSUER_TASK, MEMBER_ANNOTATION, MOVE_ANNOTATION, NODE_POOL_LABEL, PROTECTION_ANNOTATION,
 };
 use crate::nodes::removal_taints;
 use crate::platform::Platform;
@@ -61,7 +61,7 @@ pub async fn read_kubernetes(
     let mut slots = slots(cluster, &pods, &claims, &hosts);
     for pod in pods.iter().filter(|_| !platform.hides_nodes) {
         if let Some(slot) = name.slot_of(&pod.name_any()).and_then(|slot| slots.get_mut(&slot)) {
-            Box::pin(super::volumes::locate(client, cluster, pod, &claims, slot)).await?;
+            Box::pin(super::volumes::locate(client, pod, &claims, slot)).await?;
         }
     }
     Box::pin(super::unbound::explain(client, name, &mut slots)).await;
@@ -192,6 +192,7 @@ pub(super) fn hosts_by_pods(pods: &[KubePod], topology: &Topology) -> BTreeMap<S
             zone: topology.zone_of(pod.labels()),
             state: HostState::Ready,
             removal_taints: Vec::new(),
+            is_managed_by_karpenter: false,
         })
     };
     pods.iter()
@@ -209,6 +210,7 @@ fn of_node(name: &str, node: Option<&Node>, topology: &Topology) -> Host {
         name: name.to_owned(),
         zone: node.map(|node| topology.zone_of(node.labels())).unwrap_or_default(),
         removal_taints: node.map(removal_taints).unwrap_or_default(),
+        is_managed_by_karpenter: node.is_some_and(|node| node.labels().contains_key(NODE_POOL_LABEL)),
         state: node.map_or(HostState::Gone, |node| {
             state_of_node(node, ready.map(|condition| condition.status.as_str()))
         }),
@@ -243,6 +245,7 @@ fn of_stateful_set(set: &KubeStatefulSet) -> StatefulSet {
             claims.find(|claim| claim.metadata.name.as_deref() == Some(DATA_VOLUME))
         });
     let containers = spec.and_then(|spec| Some(spec.template.spec.as_ref()?.containers.as_slice()));
+    let annotations = spec.and_then(|spec| spec.template.metadata.as_ref()?.annotations.as_ref());
     StatefulSet {
         uid: set.uid().unwrap_or_default(),
         image: containers.and_then(|containers| containers.first()?.image.clone()),
@@ -254,8 +257,9 @@ fn of_stateful_set(set: &KubeStatefulSet) -> StatefulSet {
         claim_class: template.and_then(class),
         claim_metadata: template.map(|template| Metadata::of(&template.metadata)),
         seen: seen && status.is_some_and(|status| status.update_revision.is_some()),
-        recipe: spec.and_then(|spec| recipe(spec.template.metadata.as_ref()?.annotations.as_ref()?)),
+        recipe: annotations.and_then(recipe),
         owns_claims: owns_claims(set),
+        is_closed_by_default: annotations.is_some_and(|all| all.contains_key(CLOSED_BY_DEFAULT_ANNOTATION)),
     }
 }
 
@@ -305,7 +309,8 @@ pub(super) fn of_claim(
             .filter(|host| host.state == HostState::Gone)
             .map(|host| host.name.clone()),
         is_stranded: false,
-        is_on_marked_node: false,
+        node_removal: None,
+        founded_closed: claim.annotations().get(FOUNDED_CLOSED_ANNOTATION).cloned(),
         bootstrapped: claim.annotations().get(BOOTSTRAP_ANNOTATION).cloned(),
         lacks_metadata: !Metadata::of(&claim.metadata).contains(&cluster.common_claim_metadata()),
         disk: noted_disk(claim),

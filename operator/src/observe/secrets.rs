@@ -133,11 +133,14 @@ pub(super) async fn read(client: &Client, cluster: &ValidatedCluster) -> Result<
         .as_ref()
         .filter(|map| map.labels().get(CLUSTER_LABEL) == Some(&name.name));
     let published = own.and_then(|map| map.data.as_ref()?.get(CA));
+    let mut names = cluster.security.secrets(name);
+    // Only the disks tell whether a cluster without `spec.access` has the user admin, and they are asked later.
+    names.extend(cluster.security.access.is_none().then(|| name.admin_secret()));
     Ok(Secrets {
         ca_map_is_taken: map.is_some() && own.is_none(),
         ca_map_version: own.and_then(ResourceExt::resource_version),
         published: published.map(|bundle| certificates_in(bundle)).unwrap_or_default(),
-        ..read_secrets(client, name, cluster.security.secrets(name)).await?
+        ..read_secrets(client, name, names).await?
     })
 }
 

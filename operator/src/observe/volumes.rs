@@ -1,4 +1,4 @@
-//! Finds out which volumes are tied to a Kubernetes node that is gone or marked for removal, and which classes are the default.
+//! Finds out which volumes are tied to a Kubernetes node that is gone or may be removed, and which classes are the default.
 
 use std::collections::BTreeSet;
 
@@ -9,21 +9,19 @@ use kube::{Client, ResourceExt};
 
 use super::api::{Error, get_error};
 use super::read::SELECTED_NODE;
-use super::{HostState, Observed, Slot};
-use crate::crd::ReplacementMode;
-use crate::names::{DATA_VOLUME, REMOVAL_TAINT};
+use super::{HostState, MoveCause, Observed, Slot};
+use crate::names::{DATA_VOLUME, DO_NOT_DISRUPT_ANNOTATION, REMOVAL_TAINT};
 use crate::nodes::removal_taints;
 use crate::validate::ValidatedCluster;
 
 const HOSTNAME_LABEL: &str = "kubernetes.io/hostname";
 const DEFAULT_CLASS_ANNOTATION: &str = "storageclass.kubernetes.io/is-default-class";
 
-/// Notes on a slot whether its pod and its volume have to leave their Kubernetes node, or have lost it.
+/// Notes on a slot whether its pod and its volume have to leave their Kubernetes node, have lost it, or may lose it.
 ///
 /// A pod on an ordinary node costs no request. Nothing is noted if the operator lacks a right.
 pub(super) async fn locate(
     client: &Client,
-    cluster: &ValidatedCluster,
     pod: &KubePod,
     claims: &[PersistentVolumeClaim],
     slot: &mut Slot,
@@ -34,23 +32,27 @@ pub(super) async fn locate(
         return Ok(());
     };
     let host = seen_pod.host.as_ref().filter(|host| host.state != HostState::Gone);
-    let is_marked = host.is_some_and(|host| must_leave(cluster, pod, &host.removal_taints));
-    if (host.is_some() && !is_marked) || !claim.bound || claim.deleting {
+    let has_host = host.is_some();
+    let removal = host.and_then(|host| removal_cause(pod, &host.removal_taints));
+    let may_be_disrupted = host.is_some_and(|host| host.is_managed_by_karpenter)
+        && !pod.annotations().contains_key(DO_NOT_DISRUPT_ANNOTATION);
+    if (has_host && removal.is_none() && !may_be_disrupted) || !claim.bound || claim.deleting {
         return Ok(());
     }
     let Some(volume) = unless_refused(read_volume(client, kube_claim).await)?.flatten() else {
         return Ok(());
     };
     let Some((label, node_name)) = tied_node(&volume, kube_claim) else {
-        seen_pod.must_leave_node = is_marked;
+        seen_pod.must_leave_node = removal.is_some();
         return Ok(());
     };
-    if is_marked {
-        claim.is_on_marked_node = true;
+    if has_host {
+        seen_pod.lacks_protection = may_be_disrupted;
+        claim.node_removal = removal;
         return Ok(());
     }
     match unless_refused(find_node(client, label, node_name).await)? {
-        Some(Some(node)) => claim.is_on_marked_node = must_leave(cluster, pod, &removal_taints(&node)),
+        Some(Some(node)) => claim.node_removal = removal_cause(pod, &removal_taints(&node)),
         Some(None) => {
             claim.is_stranded = true;
             claim.lost_host = Some(node_name.to_owned());
@@ -60,8 +62,8 @@ pub(super) async fn locate(
     Ok(())
 }
 
-/// A pod that tolerates the taint could be scheduled on the same node again, so it stays.
-fn must_leave(cluster: &ValidatedCluster, pod: &KubePod, taints: &[String]) -> bool {
+/// Returns why a pod must leave its node. A pod that tolerates the taint could be scheduled there again, so it stays.
+fn removal_cause(pod: &KubePod, taints: &[String]) -> Option<MoveCause> {
     let is_tolerated = |taint: &str| {
         let mut tolerations = pod.spec.iter().flat_map(|spec| &spec.tolerations).flatten();
         tolerations.any(|toleration| {
@@ -73,10 +75,12 @@ fn must_leave(cluster: &ValidatedCluster, pod: &KubePod, taints: &[String]) -> b
                     .is_none_or(|key| key.is_empty() || key == taint)
         })
     };
-    let is_automatic = cluster.replacement.mode == ReplacementMode::Automatic;
-    taints
-        .iter()
-        .any(|taint| (is_automatic || taint == REMOVAL_TAINT) && !is_tolerated(taint))
+    let taint = taints.iter().find(|taint| !is_tolerated(taint))?;
+    Some(if taint == REMOVAL_TAINT {
+        MoveCause::Node
+    } else {
+        MoveCause::Autoscaler
+    })
 }
 
 async fn read_volume(client: &Client, claim: &PersistentVolumeClaim) -> Result<Option<PersistentVolume>, Error> {

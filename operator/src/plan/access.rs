@@ -3,7 +3,7 @@
 use k8s_openapi::jiff::SignedDuration;
 
 use crate::crd::{ClientTlsMode, Role, User};
-use crate::names::{PASSWORD_KEY, SOURCE_OF_RESOURCES};
+use crate::names::{ADMIN, PASSWORD_KEY, SOURCE_OF_RESOURCES};
 use crate::observe::{Observed, Origin, Policy};
 use crate::validate::ValidatedCluster;
 
@@ -60,15 +60,14 @@ pub enum Password {
 
 pub(super) fn plan(cluster: &ValidatedCluster, observed: &Observed) -> AccessPlan {
     let (security, mut plan) = (&cluster.security, AccessPlan::default());
-    let Some(client_tls) = security.client_tls() else {
+    if !security.has_admin() && security.client_tls().is_none() {
         return plan;
-    };
+    }
     let catalogue = observed.database.catalogue().filter(|catalogue| catalogue.linearizable);
     let policy = catalogue
         .and_then(|catalogue| catalogue.policy)
         .filter(|policy| policy.members_require_tls);
-    let mut is_complete =
-        observed.secrets.unreadable.is_none() && (security.access.is_none() || observed.users.is_some());
+    let mut is_complete = observed.secrets.unreadable.is_none() && (!security.has_admin() || observed.users.is_some());
     if observed.secrets.unreadable.is_none() {
         for user in security.users() {
             is_complete &= plan.add_user(cluster, observed, user);
@@ -80,19 +79,29 @@ pub(super) fn plan(cluster: &ValidatedCluster, observed: &Observed) -> AccessPla
         .users
         .iter()
         .flatten()
-        .filter(|(name, user)| is_of_a_spec(&user.source) && !is_in_spec(name));
+        .filter(|(name, user)| security.access.is_some() && is_of_a_spec(&user.source) && !is_in_spec(name));
     plan.changes
         .extend(dropped.map(|(name, _)| AccessChange::RemoveUser(name.clone())));
-    let anonymous = security.anonymous();
-    let is_as_wanted = |policy: Policy| {
-        policy.client_tls == client_tls
-            && anonymous.is_none_or(|role| policy.is_anonymous_set && policy.anonymous == role)
-    };
-    if is_complete && policy.is_some_and(|policy| !is_as_wanted(policy)) {
-        plan.changes.push(AccessChange::SetPolicy { anonymous, client_tls });
+    if let Some(policy) = policy.filter(|_| is_complete) {
+        plan.changes.extend(policy_change(cluster, policy));
     }
     plan.is_pending = !is_complete || policy.is_none() || !plan.changes.is_empty();
     plan
+}
+
+fn policy_change(cluster: &ValidatedCluster, policy: Policy) -> Option<AccessChange> {
+    let anonymous = wanted_anonymous(cluster, policy);
+    let client_tls = cluster.security.client_tls().unwrap_or(policy.client_tls);
+    let is_as_wanted = policy.client_tls == client_tls
+        && anonymous.is_none_or(|role| policy.is_anonymous_set && policy.anonymous == role);
+    (!is_as_wanted).then_some(AccessChange::SetPolicy { anonymous, client_tls })
+}
+
+/// Returns the role that anonymous clients are to get. Without `spec.access`, a role that the database has stored stays.
+pub(super) fn wanted_anonymous(cluster: &ValidatedCluster, policy: Policy) -> Option<Role> {
+    let security = &cluster.security;
+    let may_set = security.access.is_some() || !policy.is_anonymous_set;
+    security.anonymous().filter(|_| may_set)
 }
 
 impl AccessPlan {
@@ -131,7 +140,9 @@ impl AccessPlan {
                 }
                 (secret, _) => {
                     self.problems.push(password_problem(&user.name, name, secret.is_some()));
-                    let Some(stored) = stored else { return false };
+                    // The founding gives admin a password that nobody has been told.
+                    let known = stored.filter(|stored| user.name != ADMIN || names_secret(&stored.source));
+                    let Some(stored) = known else { return false };
                     (Password::Stays, stored.source.clone())
                 }
             },
@@ -167,7 +178,9 @@ impl AccessPlan {
             self.new_passwords.push(NewPassword {
                 user: user.name.clone(),
                 secret: secret.to_owned(),
-                replaces_one: users.contains_key(&user.name),
+                replaces_one: users
+                    .get(&user.name)
+                    .is_some_and(|stored| stored.source.ends_with(GENERATED)),
             });
         }
     }

@@ -46,7 +46,7 @@ pub(super) fn of(cluster: &ValidatedCluster, observed: &Observed, slots: u32, st
 /// Returns whether a member has to hand its data over before its Kubernetes node is drained.
 fn is_leaving_node(observed: &Observed) -> bool {
     let mut claims = observed.slots.values().filter_map(|slot| slot.claim.as_ref());
-    claims.any(|claim| claim.is_on_marked_node)
+    claims.any(|claim| claim.node_removal.is_some())
 }
 
 /// Returns whether the loss of a ready member could stop a partition that is meant to survive it.

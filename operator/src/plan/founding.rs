@@ -7,7 +7,7 @@
 //! cluster when its volume is lost (openraft#1535, bitnami/charts#901).
 
 use super::growth::{copied_disk, identity_conflict};
-use super::{Activity, BootstrapStep, Candidate, Next, Predicate, Step, candidate, regions, scale};
+use super::{Activity, BootstrapStep, Candidate, Next, Predicate, Step, candidate, closing, regions, scale};
 use crate::observe::{Claim, Observed, Process};
 use crate::validate::ValidatedCluster;
 
@@ -97,12 +97,12 @@ fn open(cluster: &ValidatedCluster, observed: &Observed, cluster_id: &str, slots
         .map(|slot| format!("{} {}", cluster.name.pod(slot), why_missing(observed, slot)))
         .collect();
     if silent.is_empty() || (cluster_id == cluster.uid && founding_began(cluster, observed)) {
-        return Next {
+        return closing::before_opening(cluster, observed).unwrap_or_else(|| Next {
             activity: Activity::Bootstrapping,
             step: None,
             waits: None,
             latch: Some(cluster_id.to_owned()),
-        };
+        });
     }
     let message = format!(
         "the disks hold the data of cluster {cluster_id}, which is opened when all {slots} pods answer: {}. If a disk is lost for \
@@ -129,7 +129,7 @@ fn two_clusters(cluster: &ValidatedCluster, (one, slot): (&str, u32), (other, ot
 
 fn found_when_all_answer(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Next {
     match first_members(cluster, observed, slots) {
-        Ok(members) => found(cluster, observed, members),
+        Ok(members) => closing::before_founding(cluster, observed).unwrap_or_else(|| found(cluster, observed, members)),
         Err(missing) => Next::wait(
             Activity::Bootstrapping,
             Predicate::PodsStarting,

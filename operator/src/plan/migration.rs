@@ -57,7 +57,7 @@ pub(super) fn step(cluster: &ValidatedCluster, observed: &Observed) -> Migration
 fn would_open_graph(cluster: &ValidatedCluster, observed: &Observed) -> bool {
     let has_begun = observed.migration.job.is_some() || observed.migration.claim_uid.is_some();
     let needs_password = cluster.neo4j.as_ref().is_some_and(|source| source.secret.is_some());
-    needs_password && cluster.security.access.is_none() && !has_begun
+    needs_password && cluster.security.anonymous().is_none() && !has_begun
 }
 
 /// Returns what a founded cluster waits for until it opens.

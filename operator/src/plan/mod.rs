@@ -8,6 +8,7 @@ mod address;
 mod budget;
 mod certificates;
 mod changes;
+mod closing;
 mod departure;
 mod drift;
 mod founding;
@@ -54,7 +55,7 @@ pub use places::{Places, seen_in};
 pub use read_replicas::{ReadReplicaChange, ReadReplicaPlan};
 pub use recovery::{RestoreJob, recovery_status};
 pub use scale::{applied_scale, wanted_scale};
-pub use sizes::{needs_room, settle, size_reached_at};
+pub use sizes::{needs_room, size_reached_at};
 pub use storage::MoveMark;
 pub use volumes::{ClaimGrowth, to_be_moved};
 pub use wait::{Predicate, Wait};
@@ -90,6 +91,8 @@ pub struct Plan {
     pub marks: Vec<ClaimMark>,
     /// The names of the claims that are to get `spec.commonMetadata`.
     pub unlabelled_claims: Vec<String>,
+    /// The pods that are to keep Karpenter from removing their Kubernetes nodes.
+    pub unprotected_pods: Vec<PodStep>,
     /// Claims that are to ask for more.
     pub growth: Vec<ClaimGrowth>,
     /// Claims have an owner, or would come to have one: it is taken off, whatever else is left as it is.
@@ -239,6 +242,8 @@ pub struct ClaimMark {
     pub disk: NotedDisk,
     /// The note of a finished `spec.bootstrap`, if the claim lacks it.
     pub bootstrapped: Option<String>,
+    /// The note of a closed founding, if the claim lacks it.
+    pub founded_closed: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -316,6 +321,15 @@ impl Next {
     }
 }
 
+/// Returns the cluster with everything that does not follow from its spec alone. This precedes the plan.
+pub fn settle(spec: &ValidatedCluster, observed: &Observed) -> ValidatedCluster {
+    let mut cluster = sizes::settle(spec, observed);
+    if closing::is_closed_by_default(spec, observed) {
+        cluster.security.close_by_default(&spec.name);
+    }
+    cluster
+}
+
 /// Decides the next pass.
 pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
     let auto_scale = wanted_scale(cluster, observed).auto_scale;
@@ -379,6 +393,7 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         move_marks: volumes::move_marks(cluster, observed),
         marks: marks::missing(cluster, observed),
         unlabelled_claims: volumes::unlabelled_claims(cluster, observed),
+        unprotected_pods: volumes::unprotected_pods(observed),
         locations: if hold_objects {
             Vec::new()
         } else {

@@ -1,6 +1,6 @@
 //! A new cluster that begins with a backup: it is founded empty and closed to clients, and a job restores the backup.
 
-use super::{Activity, Next, Predicate, founding, origin};
+use super::{Activity, Next, Predicate, access, founding, origin};
 use crate::crd::{RecoveryState, RecoveryStatus, Role};
 use crate::observe::{Catalogue, Observed, Run};
 use crate::validate::ValidatedCluster;
@@ -99,8 +99,8 @@ pub(super) fn next(cluster: &ValidatedCluster, observed: &Observed) -> Option<Ne
         ));
     }
     let (status, job) = (unfinished(cluster, observed)?, cluster.name.restore_job());
-    let has_target = cluster.recovery.as_ref().is_some_and(|recovery| recovery.to.is_some());
-    let is_replaying = has_target && status.state == RecoveryState::Loading;
+    // The job may apply archived changes after the last object of the backup.
+    let is_replaying = cluster.follow.is_none() && status.state == RecoveryState::Loading;
     let needs_job = status.state == RecoveryState::Pending || status.objects_left > 0 || is_replaying;
     let (predicate, message) = match observed.restore_job.as_ref().map(|job| &job.run).filter(|_| needs_job) {
         _ if status.state == RecoveryState::Failed => (Predicate::RestoreFailed, status.message),
@@ -133,10 +133,13 @@ fn in_terms_of_the_resource(message: &str) -> String {
         .replace("--backup", "spec.bootstrap.recovery.backup")
 }
 
-/// If `spec.access` was added after the founding, the data must not arrive before clients have to log in.
-fn is_about_to_close(cluster: &ValidatedCluster, catalogue: &Catalogue) -> bool {
-    let is_open = catalogue.policy.is_some_and(|policy| policy.anonymous == Role::Admin);
-    is_open && catalogue.restore.is_none() && cluster.security.anonymous().is_some_and(|role| role != Role::Admin)
+/// Data must not arrive in an open cluster before the policy is stored. That closes it, or tells the job that it is meant to be open.
+fn awaits_policy(cluster: &ValidatedCluster, catalogue: &Catalogue) -> bool {
+    let Some(open) = catalogue.policy.filter(|policy| policy.anonymous == Role::Admin) else {
+        return false;
+    };
+    let wanted = access::wanted_anonymous(cluster, open);
+    catalogue.restore.is_none() && wanted.is_some_and(|role| role != Role::Admin || !open.is_anonymous_set)
 }
 
 pub(super) fn can_receive_data(cluster: &ValidatedCluster, observed: &Observed) -> bool {
@@ -144,7 +147,7 @@ pub(super) fn can_receive_data(cluster: &ValidatedCluster, observed: &Observed) 
         && observed
             .database
             .catalogue()
-            .is_some_and(|catalogue| catalogue.linearizable && !is_about_to_close(cluster, catalogue))
+            .is_some_and(|catalogue| catalogue.linearizable && !awaits_policy(cluster, catalogue))
 }
 
 pub(super) fn job(cluster: &ValidatedCluster, observed: &Observed) -> RestoreJob {

@@ -13,12 +13,12 @@ use crate::validate::{ReadGroup, ValidatedCluster, quantity};
 /// A volume grows when less than this share of it is left.
 const LEAST_FREE_SHARE: f64 = 0.3;
 const GROWTH_FACTOR: f64 = 1.5;
-/// The members have reported their new room by this time after an expansion. Some clouds allow only one expansion in six hours.
+/// The members have reported their new room by this time after an expansion.
 const ROOM_IS_REPORTED_WITHIN: SignedDuration = SignedDuration::from_secs(30);
 const MIB: f64 = (1 << 20) as f64;
 
 /// Returns the cluster with the sizes that it is to have now.
-pub fn settle(spec: &ValidatedCluster, observed: &Observed) -> ValidatedCluster {
+pub(super) fn settle(spec: &ValidatedCluster, observed: &Observed) -> ValidatedCluster {
     let mut cluster = spec.clone();
     if let Some(limit) = &spec.storage_limit {
         cluster.storage_size = grown_size(spec, observed, limit);

@@ -36,7 +36,9 @@ impl StorageEdit<'_> {
     /// Returns why a claim is to be replaced.
     pub fn cause(&self, claim: &Claim) -> Option<MoveCause> {
         let class = claim.storage_class.as_deref();
-        let is_moved_anyway = claim.move_cause.is_some_and(|cause| cause != MoveCause::Node);
+        let is_moved_anyway = claim
+            .move_cause
+            .is_some_and(|cause| ![MoveCause::Node, MoveCause::Autoscaler].contains(&cause));
         let is_in_wrong_class = match self.wanted.class {
             Some(wanted) => class != Some(wanted) && (self.changes_class() || is_moved_anyway),
             None if self.changes_class() => {
@@ -51,8 +53,11 @@ impl StorageEdit<'_> {
             Some(self.wanted.class.map_or(MoveCause::DefaultClass, |_| MoveCause::Class))
         } else if is_too_large {
             Some(MoveCause::Size)
+        } else if claim.move_cause == Some(MoveCause::Autoscaler) {
+            // The cluster autoscaler removes its taint after two minutes and tries again later, so a longer move would never end.
+            claim.move_cause
         } else {
-            claim.is_on_marked_node.then_some(MoveCause::Node)
+            claim.node_removal
         }
     }
 

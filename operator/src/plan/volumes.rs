@@ -83,6 +83,17 @@ pub(super) fn unlabelled_claims(cluster: &ValidatedCluster, observed: &Observed)
         .collect()
 }
 
+/// Returns the pods whose volumes Karpenter would delete with their nodes. It ignores the node affinity of local volumes.
+pub(super) fn unprotected_pods(observed: &Observed) -> Vec<PodStep> {
+    let pods = (observed.slots.iter()).filter_map(|(slot, seen)| Some((*slot, seen.pod.as_ref()?)));
+    pods.filter(|(_, pod)| pod.lacks_protection && !pod.deleting)
+        .map(|(slot, pod)| PodStep {
+            slot,
+            uid: pod.uid.clone(),
+        })
+        .collect()
+}
+
 /// Claims that ask for less than is wanted, and are not about to be replaced.
 pub(super) fn growth(cluster: &ValidatedCluster, observed: &Observed, slots: u32) -> Vec<ClaimGrowth> {
     let wanted = quantity(&cluster.storage_size);

@@ -11,6 +11,7 @@ use super::kinds::{Listed, Managed};
 use super::secrets::{self, Password};
 use super::{NAME_TAKEN, PENDING, Progress, database_name, failed};
 use crate::crd::{GrantedRole, KotobaUser};
+use crate::names::ADMIN;
 use crate::reconcile::{Error, still_leading};
 use crate::status::Verdict;
 
@@ -54,7 +55,9 @@ fn noted_resource(listed: &ListedUser) -> Option<&str> {
 
 impl Users<'_> {
     fn is_in_spec(&self, name: &str) -> bool {
-        self.cluster.spec.security.users().iter().any(|user| user.name == name)
+        let Reached { spec, status, .. } = self.cluster;
+        let has_admin = (status.security.as_ref()).is_some_and(|security| security.admin_secret.is_some());
+        (has_admin && name == ADMIN) || spec.security.users().iter().any(|user| user.name == name)
     }
 
     /// A user that `spec.access.users` has taken over is removed too. The pass over the cluster creates it again, without the

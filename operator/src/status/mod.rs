@@ -35,6 +35,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use k8s_openapi::jiff::SignedDuration;
 pub use notices::{Notice, Severity, notices};
 pub use placement::SHARED_NODE;
+pub use security::OPEN_ON_REQUEST;
 pub use verdict::Verdict;
 
 use crate::apply::{Applied, Done, Refusals, StepOutcome};

@@ -6,8 +6,11 @@ use k8s_openapi::jiff::{SignedDuration, Timestamp};
 use super::View;
 use super::conditions::listing;
 use super::verdict::Verdict;
-use crate::crd::{ConditionStatus, MemberTls, PasswordChange, Role, SecuritySummary};
+use crate::crd::{ConditionStatus, ConditionType, MemberTls, PasswordChange, Role, SecuritySummary, condition_of};
 use crate::plan::{Activity, CertificateStep, SECURE_SCHEME, retired_authorities, users_certificate};
+
+/// The reason of `AccessControlled` in a cluster whose owner has asked for it to be open.
+pub const OPEN_ON_REQUEST: &str = "OpenOnRequest";
 
 /// A kubelet brings a changed Secret to its pods in about a minute.
 const ROTATION_PATIENCE: SignedDuration = SignedDuration::from_mins(5);
@@ -20,6 +23,7 @@ pub(super) fn summary(view: &View<'_>, now: &Time) -> SecuritySummary {
     SecuritySummary {
         member_tls: view.plan.member_tls,
         anonymous: anonymous(view),
+        admin_secret: (view.cluster.security.has_admin()).then(|| view.cluster.name.admin_secret()),
         certificate_expires: expires(view).map(Time),
         ca_config_map: has_map.then(|| view.cluster.name.ca_map()),
         certificate_secrets: view.cluster.security.certificate_secrets.clone(),
@@ -249,9 +253,14 @@ pub(super) fn access_controlled(view: &View<'_>) -> Verdict {
     match anonymous(view) {
         None if view.cluster_id.is_none() => Verdict::not_initialized(),
         None => Verdict::unreachable(),
-        Some(Role::Admin) if view.cluster.security.access.is_none() => Verdict::no(
+        Some(Role::Admin) if is_open_on_request(view) => Verdict::no(
+            OPEN_ON_REQUEST,
+            with_remark("any client may read and write the graph and drain members, as the owner has asked"),
+        ),
+        Some(Role::Admin) if !view.cluster.security.has_admin() => Verdict::no(
             "OpenToAll",
-            "any client may read and write the graph and drain members: set spec.access",
+            "any client may read and write the graph and drain members: set spec.access to require a login, or set \
+             spec.access.anonymous to Admin to keep the cluster open",
         ),
         Some(Role::Admin) => Verdict::no(
             "OpenToAll",
@@ -263,8 +272,29 @@ pub(super) fn access_controlled(view: &View<'_>) -> Verdict {
         Some(_) if pending.is_none() && remark.is_some() => {
             Verdict::yes("SecretUnusable", with_remark("clients log in"))
         }
-        Some(Role::None) => Verdict::yes("LoginRequired", with_remark("every client logs in")),
+        Some(Role::None) => Verdict::yes("LoginRequired", with_remark(&how_to_log_in(view))),
         Some(Role::Reader | Role::Backup) => Verdict::yes("OpenToRead", with_remark("any client may read the graph")),
         Some(Role::Writer) => Verdict::yes("OpenToWrite", with_remark("any client may read and write the graph")),
+    }
+}
+
+/// Without `spec.access`, the owner asks with `kotoba access`, which stores the role.
+fn is_open_on_request(view: &View<'_>) -> bool {
+    if let Some(access) = &view.cluster.security.access {
+        return access.anonymous == Role::Admin;
+    }
+    match view.current() {
+        Some(catalogue) => catalogue.policy.is_some_and(|policy| policy.is_anonymous_set),
+        None => condition_of(&view.observed.recorded.conditions, ConditionType::AccessControlled)
+            .is_some_and(|before| before.reason == OPEN_ON_REQUEST),
+    }
+}
+
+fn how_to_log_in(view: &View<'_>) -> String {
+    let secret = view.cluster.name.admin_secret();
+    if view.cluster.security.has_admin() {
+        format!("every client logs in; the password of admin is in the Secret {secret}")
+    } else {
+        format!("every client logs in; with spec.access, the password of admin would be kept in the Secret {secret}")
     }
 }

@@ -9,6 +9,7 @@ use super::{View, security};
 use crate::crd::{ConditionStatus, ConditionType, OperationType, condition_of};
 use crate::observe::Pod;
 use crate::plan::{Drift, drift};
+use crate::validate::quantity;
 
 const NOT_READY: &str = "NotReady";
 /// The first attempts of a founding fail until the names of new pods can be resolved.
@@ -23,8 +24,8 @@ pub(super) fn any(view: &View<'_>) -> Option<Verdict> {
     of_resources(view)
         .or_else(|| super::changes::cannot_catch_up(view))
         .or_else(|| image(view))
-        .or_else(|| founding(view))
         .or_else(|| security::stuck(view))
+        .or_else(|| founding(view))
         .or_else(|| outage(view))
 }
 
@@ -35,14 +36,18 @@ pub(super) fn of_resources(view: &View<'_>) -> Option<Verdict> {
 
 fn expansion(view: &View<'_>) -> Option<Verdict> {
     let failed = super::volumes::sizes(view).filter(|verdict| verdict.reason == "ResizeFailed")?;
+    let claims = (0..view.plan.slots).filter_map(|slot| view.observed.claim(slot));
+    let smallest = claims
+        .filter_map(|claim| claim.capacity.as_deref())
+        .min_by_key(|capacity| quantity(capacity).unwrap_or_default() as u64);
+    // Without `maxSize`, volumes that have grown before would shrink to their first size.
+    let remedy = match smallest.filter(|_| view.cluster.storage_limit.is_some()) {
+        Some(size) => format!("Lower spec.storage.maxSize to {size}"),
+        None => "Set spec.storage.size back".to_owned(),
+    };
     let message = format!(
-        "{}. {}, or give each member a new volume with `kubectl kotoba move POD`",
-        failed.message,
-        if view.cluster.storage_limit.is_some() {
-            "Remove spec.storage.maxSize"
-        } else {
-            "Set spec.storage.size back"
-        }
+        "{}. {remedy}, or give each member a new volume with `kubectl kotoba move POD`",
+        failed.message
     );
     Some(Verdict::yes(failed.reason, message))
 }

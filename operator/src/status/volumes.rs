@@ -8,6 +8,16 @@ use crate::observe::Claim;
 use crate::plan::{Predicate, needs_room, to_be_moved};
 use crate::validate::quantity;
 
+/// The words, in lower case, by which providers refuse an expansion that follows the last one too soon. Kubernetes reports that
+/// like any other error, and keeps trying. Amazon EBS, for example, makes a volume wait for hours.
+const WAITING_TIME_WORDS: [&str; 5] = [
+    "rateexceeded",
+    "rate limit",
+    "ratelimit",
+    "requestlimitexceeded",
+    "optimizing",
+];
+
 pub(super) fn healthy(view: &View<'_>) -> Verdict {
     if view.observed.stateful_set.is_none() {
         return Verdict::unknown("NotObserved", "no volume is claimed yet");
@@ -77,6 +87,13 @@ pub(super) fn sizes(view: &View<'_>) -> Option<Verdict> {
         Some((view.cluster.name.claim(slot), claim.resizing.clone()?))
     });
     if let Some((claim, told)) = told {
+        let in_lower_case = told.to_lowercase();
+        if WAITING_TIME_WORDS.iter().any(|word| in_lower_case.contains(word)) {
+            let message = format!(
+                "{claim} grows when the provider's waiting time between two expansions is over; Kubernetes keeps trying: {told}"
+            );
+            return Some(Verdict::no("ResizeDeferred", message));
+        }
         let reason = match told.as_str() {
             told if told.starts_with("FileSystemResizePending") => "ResizeNeedsPod",
             told if told.contains("ResizeError") => "ResizeFailed",

@@ -163,7 +163,7 @@ pub enum Invalid {
     #[error(transparent)]
     Overlay(#[from] Unfit),
     #[error(
-        "spec.expose would let every address read, change and delete all data: set spec.access, give a LoadBalancer spec.expose.sourceRanges, or set spec.expose.openToAll to true"
+        "spec.expose needs a protection that the spec states: set spec.access to {{}}, give a LoadBalancer spec.expose.sourceRanges, or set spec.expose.openToAll to true"
     )]
     OpenToAll,
     #[error("spec.{0}")]

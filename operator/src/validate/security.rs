@@ -12,6 +12,8 @@ use crate::names::{ADMIN, ClusterName, ROTATE_ANNOTATION};
 pub struct Security {
     pub clients: ClientsTls,
     pub access: Option<Access>,
+    /// The user admin of a cluster that is closed without `spec.access`. Only observation tells that, so validation leaves it out.
+    pub default_admin: Option<User>,
     /// The Secrets of users' certificates, by the name of the user. Without `spec.access` they are those of the last status.
     pub certificate_secrets: BTreeMap<String, String>,
     /// Another text than before asks for a new CA.
@@ -23,6 +25,7 @@ impl Security {
         let mut security = Security {
             clients: cluster.spec.tls.clone().unwrap_or_default().clients,
             access: cluster.spec.access.clone(),
+            default_admin: None,
             certificate_secrets: certificate_secrets(cluster),
             rotation: cluster.annotations().get(ROTATE_ANNOTATION).cloned(),
         };
@@ -37,15 +40,23 @@ impl Security {
                 );
                 return Err(Invalid::Security(problem));
             }
-            let admin = User {
-                name: ADMIN.to_owned(),
-                role: Role::Admin,
-                password_secret: Some(name.admin_secret()),
-                certificate_secret: None,
-            };
-            access.users.insert(0, admin);
+            access.users.insert(0, admin(name));
         }
         security.check_secrets(name).map(|()| security)
+    }
+
+    /// Gives a cluster without `spec.access` the user admin, and no rights for anonymous clients.
+    pub fn close_by_default(&mut self, name: &ClusterName) {
+        self.default_admin = Some(admin(name));
+    }
+
+    pub fn is_closed_by_default(&self) -> bool {
+        self.default_admin.is_some()
+    }
+
+    /// Returns whether the operator keeps the user admin, whose password is in a Secret.
+    pub fn has_admin(&self) -> bool {
+        self.access.is_some() || self.is_closed_by_default()
     }
 
     fn check_secrets(&self, name: &ClusterName) -> Result<(), Invalid> {
@@ -99,7 +110,8 @@ impl Security {
     }
 
     pub fn users(&self) -> &[User] {
-        self.access.as_ref().map_or(&[], |access| &access.users)
+        let of_spec = self.access.as_ref().map(|access| access.users.as_slice());
+        of_spec.unwrap_or(self.default_admin.as_slice())
     }
 
     /// None where the spec leaves it to `kotoba access`.
@@ -110,7 +122,17 @@ impl Security {
     }
 
     pub fn anonymous(&self) -> Option<Role> {
-        self.access.as_ref().map(|access| access.anonymous)
+        let of_spec = self.access.as_ref().map(|access| access.anonymous);
+        of_spec.or(self.is_closed_by_default().then_some(Role::None))
+    }
+}
+
+fn admin(name: &ClusterName) -> User {
+    User {
+        name: ADMIN.to_owned(),
+        role: Role::Admin,
+        password_secret: Some(name.admin_secret()),
+        certificate_secret: None,
     }
 }
 

@@ -1,6 +1,6 @@
 //! A cluster that begins with a Neo4j.
 
-use kotoba_operator::crd::ConditionType::{Available, Stalled};
+use kotoba_operator::crd::ConditionType::{AccessControlled, Available, Stalled};
 use kotoba_operator::crd::MigrationState;
 use kotoba_proto::v1::restore_status::State;
 use serde_json::{Value, json};
@@ -52,7 +52,8 @@ async fn a_graph_that_needs_a_password_is_not_copied_into_an_open_cluster() {
     let mut protected = spec();
     protected["bootstrap"]["neo4j"]["secret"] = json!("login");
     let mut world = World::new(protected);
-    world.database.state().secured();
+    world.database.state().is_first_release = true;
+    world.database.state().secured().founds_open = true;
     let status = waits_for(&mut world, "MigrationRefused", "spec.access").await;
     assert!(is(&status, Stalled) && uids(&world) == [Value::Null, Value::Null]);
 
@@ -61,6 +62,16 @@ async fn a_graph_that_needs_a_password_is_not_copied_into_an_open_cluster() {
     // A copy that has begun goes on, as under the operator of an earlier release.
     world.edit_spec(|spec| spec["access"] = Value::Null);
     waits_for(&mut world, "Migrating", "kubectl logs").await;
+}
+
+#[tokio::test]
+async fn a_graph_that_needs_a_password_is_copied_into_a_cluster_without_access_because_that_is_closed() {
+    let mut protected = spec();
+    protected["bootstrap"]["neo4j"]["secret"] = json!("login");
+    let mut world = World::new(protected);
+    world.database.state().secured();
+    let status = waits_for(&mut world, "Migrating", "kubectl logs").await;
+    assert!(is(&status, AccessControlled) && uids(&world).iter().all(Value::is_string));
 }
 
 #[tokio::test]

@@ -7,7 +7,7 @@ use kotoba_proto::v1::restore_status::State;
 use serde_json::{Value, json};
 
 use crate::jobs::Pod;
-use crate::world::{World, is, message, reason};
+use crate::world::{MAX_PASSES, World, is, message, reason};
 
 pub const JOB: &str = "g-restore";
 
@@ -65,6 +65,34 @@ async fn clients_come_in_only_when_the_database_says_that_its_backup_is_restored
     world.database.state().mute = true;
     world.pass().await.unwrap();
     assert!(has_endpoints(&world) && world.object("jobs", JOB).is_null());
+}
+
+#[tokio::test]
+async fn a_recovery_leaves_its_target_to_the_command_and_reports_a_failure_in_the_archive() {
+    let mut world = World::new(spec());
+    waits_for(&mut world, "Restoring", "").await;
+    let job = world.object("jobs", JOB).to_string();
+    assert!(!job.contains("--backup") && !job.contains("--to"), "{job}");
+    restore_is(&world, State::Loading, 4);
+    world.run_job(JOB, Pod::Fails("a segment of the archive is damaged"));
+    waits_for(&mut world, "RestoreFailed", "archive is damaged").await;
+}
+
+#[tokio::test]
+async fn the_job_of_an_open_cluster_starts_when_the_database_knows_that_it_is_meant_to_be_open() {
+    let mut open = spec();
+    open["access"] = json!({ "anonymous": "Admin" });
+    let mut world = World::new(open);
+    world.database.state().secured().founds_open = true;
+    for _ in 0..MAX_PASSES {
+        world.pass().await.unwrap();
+        if !world.object("jobs", JOB).is_null() {
+            break;
+        }
+        world.tick().await;
+    }
+    assert!(!world.object("jobs", JOB).is_null());
+    assert!(world.database.state().secured().status("g-0").is_anonymous_set);
 }
 
 #[tokio::test]

@@ -325,7 +325,7 @@ async fn a_service_account_belongs_to_one_user() {
 
 #[tokio::test]
 async fn a_resource_says_what_it_needs_of_its_cluster() {
-    let mut world = World::new(json!({}));
+    let mut world = World::new(json!({ "access": { "anonymous": "Admin" } }));
     world.database.state().secured();
     world.apply(DATABASES, "shop", json!({}));
     world.apply(USERS, "app", json!({ "passwordSecret": "app" }));

@@ -139,8 +139,9 @@ fn unseen() -> BTreeSet<Call> {
         Call::new("list", "events"),
         // An event that comes again is counted up in place.
         Call::new("patch", "events.events.k8s.io"),
-        // The tests of lost nodes and of the default class need these.
+        // The tests of lost nodes, of Karpenter and of the default class need these.
         Call::new("get", "persistentvolumes"),
+        Call::new("patch", "pods"),
         Call::new("get", "storageclasses.storage.k8s.io"),
         // Scale-in, rolls and growth of disks: seen in lives of their own.
         Call::new("delete", "statefulsets.apps"),

@@ -206,6 +206,7 @@ fn stateful_set(words: &Words<'_>) -> StatefulSet {
         seen: !words.has("unseen"),
         recipe: Some(recipe(words, "cpu")),
         owns_claims: words.has("owns-claims"),
+        is_closed_by_default: false,
     }
 }
 
@@ -234,6 +235,8 @@ fn slot(observed: &mut Observed, words: &Words<'_>) {
             .then(|| "ImagePullBackOff: no such image".into()),
         is_out_of_memory: false,
         must_leave_node: false,
+        lacks_protection: false,
+        is_closed_by_default: false,
         lacks_image: words.has("not-running"),
     };
     let claim = Claim {
@@ -306,6 +309,7 @@ fn host(words: &Words<'_>) -> Option<Host> {
         zone: "a".into(),
         state,
         removal_taints: Vec::new(),
+        is_managed_by_karpenter: false,
     })
 }
 

@@ -40,6 +40,19 @@ pub async fn running(spec: Value) -> World {
     world
 }
 
+/// Returns a cluster as the operator of 0.5.0 has left it: it has no `access`, no user and no stored policy.
+pub async fn running_open(spec: Value) -> World {
+    let mut world = World::new(spec);
+    world.database.state().is_first_release = true;
+    world.database.state().secured().founds_open = true;
+    world.run_until(|status| status.cluster_id.is_some()).await;
+    world.database.state().is_first_release = false;
+    PODS.iter().for_each(|pod| world.delete_pod(pod));
+    world.tick().await;
+    world.run_until_ready().await;
+    world
+}
+
 pub fn put_secret(world: &World, name: &str, data: &[(&str, &str)]) {
     let data = BTreeMap::from_iter(data.iter().map(|(key, text)| (key, ByteString(text.as_bytes().into()))));
     let secret = json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}, "data": data});
@@ -103,13 +116,13 @@ fn assert_has_one_new_ca(world: &World, before: &str) {
 }
 
 #[tokio::test]
-async fn a_new_cluster_requires_tls_of_its_members_and_says_that_it_is_open_to_all() {
+async fn a_new_cluster_requires_tls_of_its_members_and_a_login_of_its_clients() {
     let world = running(json!({"replicas": 3})).await;
     let status = world.status();
     assert_eq!(reason(&status, ConditionType::TlsReady), "Valid");
-    assert_eq!(reason(&status, ConditionType::AccessControlled), "OpenToAll");
+    assert_eq!(reason(&status, ConditionType::AccessControlled), "LoginRequired");
     assert_eq!(status.security.unwrap().member_tls, MemberTls::Required);
-    assert!(variables(&world).contains("KOTOBA_REQUIRE_MEMBER_TLS") && !variables(&world).contains("ANONYMOUS"));
+    assert!(variables(&world).contains("KOTOBA_REQUIRE_MEMBER_TLS") && variables(&world).contains("ANONYMOUS"));
     let clients = &world.secret("g-certificates")["tls.crt"];
     assert!(
         ["g.graphs.svc", "g-2.g-peers.graphs.svc", "localhost"]
@@ -229,7 +242,7 @@ async fn the_certificate_for_clients_is_renewed_or_is_the_users_own() {
 
 #[tokio::test]
 async fn access_is_switched_on_behind_its_users_and_restarts_no_pod() {
-    let mut world = running(json!({})).await;
+    let mut world = running_open(json!({})).await;
     let by_hand = v1::SetUserRequest::default();
     world
         .database
@@ -273,6 +286,7 @@ async fn access_is_switched_on_behind_its_users_and_restarts_no_pod() {
 #[tokio::test]
 async fn before_its_upgrade_is_finished_a_cluster_stays_as_it_is_and_is_not_exposed() {
     let mut world = World::new(json!({}));
+    world.database.state().is_first_release = true;
     world.database.state().secured().can_go_back = true;
     world.run_until_ready().await;
     world.edit_spec(|spec| *spec = json!({"access": {}, "expose": {}}));

@@ -610,6 +610,19 @@ impl World {
                 };
                 self.database.state().disks.insert(pod.into(), disk);
                 self.load_certificates(pod);
+                self.load_anonymous_role(pod);
+            }
+        }
+    }
+
+    fn load_anonymous_role(&self, pod: &str) {
+        let refusal = json!({ "name": "KOTOBA_ANONYMOUS_ROLE", "value": "none" });
+        let object = self.object("pods", pod);
+        let variables = object["spec"]["containers"][0]["env"].as_array();
+        if let Some(security) = self.database.state().security.as_mut() {
+            security.closed_by_setting.remove(pod);
+            if variables.is_some_and(|variables| variables.contains(&refusal)) {
+                security.closed_by_setting.insert(pod.to_owned());
             }
         }
     }

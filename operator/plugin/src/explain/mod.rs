@@ -9,7 +9,7 @@ use kotoba_operator::crd::{
 };
 use kotoba_operator::plan::Predicate;
 use kotoba_operator::reclaim::wants_deletion;
-use kotoba_operator::status::{NOT_CONFIGURED, REFUSED, SHARED_NODE, TOO_FEW_COPIES};
+use kotoba_operator::status::{NOT_CONFIGURED, OPEN_ON_REQUEST, REFUSED, SHARED_NODE, TOO_FEW_COPIES};
 
 use crate::output::word;
 
@@ -183,7 +183,8 @@ fn condition(status: &KotobaClusterStatus, type_: ConditionType) -> Option<Findi
         (_, None) => known.to_do,
     };
     let is_bad = truth != known.good || written.reason == FAILING;
-    (is_bad && !told && written.reason != NOT_CONFIGURED).then(|| Finding::new(says, to_do))
+    let is_chosen = [NOT_CONFIGURED, OPEN_ON_REQUEST].contains(&written.reason.as_str());
+    (is_bad && !told && !is_chosen).then(|| Finding::new(says, to_do))
 }
 
 /// The questions that no member could answer, one sentence for all that have the same cause.

@@ -133,10 +133,10 @@ impl State {
             scale: (!self.cannot_scale).then_some(v1::ScaleStatus {
                 is_replication_factor_automatic: self.is_factor_automatic,
             }),
-            security: self.security.as_ref().map(super::Security::status),
+            security: self.security.as_ref().map(|security| security.status(pod)),
             upgrade: self.security.as_ref().map(|security| v1::UpgradeStatus {
                 can_go_back: security.can_go_back,
-                level: if security.can_go_back { 3 } else { 4 },
+                level: if security.can_go_back { 4 } else { 5 },
                 ..v1::UpgradeStatus::default()
             }),
             ..v1::GetStatusResponse::default()

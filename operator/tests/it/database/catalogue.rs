@@ -61,6 +61,8 @@ pub struct State {
     pub first_count: u32,
     /// Otherwise it was founded with [`PARTITIONS`].
     pub has_one_partition: bool,
+    /// It is founded by the first release, whatever it can do afterwards.
+    pub is_first_release: bool,
     /// Its release cannot change the replication factor.
     pub cannot_scale: bool,
     /// Requests to change the replication factor that were accepted.
@@ -268,6 +270,9 @@ impl State {
             return Err(Status::unavailable("the connection was lost"));
         }
         self.foundings += 1;
+        if let Some(security) = &mut self.security {
+            security.found();
+        }
         self.first_count = request.partition_count;
         self.is_factor_automatic = request.replication_factor == 0 && !self.cannot_scale;
         self.cluster_id = request.cluster_id;

@@ -79,7 +79,7 @@ impl AdminService for Process {
             disk_id: disk.id.clone(),
             cluster_id: disk.cluster_id.clone(),
             member_id: disk.member_id,
-            version: "1".into(),
+            version: if state.has_logins() { "1" } else { "0.1.0" }.into(),
             peer_address: self.peer_address.clone(),
             name: self.pod.clone(),
             ready: state.is_ready(&self.pod),

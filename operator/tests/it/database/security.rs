@@ -1,6 +1,6 @@
 //! Certificates, users and policy of the database of memory. Its handshakes are real ones.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
@@ -22,17 +22,38 @@ pub struct Security {
     pub loaded: BTreeMap<String, Files>,
     /// Its upgrade is not finished.
     pub can_go_back: bool,
+    /// Its release stores no user and no policy when it founds a cluster, like 0.5.0.
+    pub founds_open: bool,
+    /// The pods whose settings give anonymous clients no rights.
+    pub closed_by_setting: BTreeSet<String>,
     pub users: BTreeMap<String, v1::SetUserRequest>,
     pub policy: v1::SetPolicyRequest,
     pub resources: Resources,
 }
 
 impl Security {
-    pub(super) fn status(&self) -> v1::SecurityStatus {
+    /// Stores what the founding of this release does.
+    pub(super) fn found(&mut self) {
+        if self.founds_open || self.can_go_back {
+            return;
+        }
+        let admin = v1::SetUserRequest {
+            name: "admin".to_owned(),
+            role: v1::Role::Admin.into(),
+            password: Some("known only to the founder".to_owned()),
+            source: String::new(),
+        };
+        self.users.insert(admin.name.clone(), admin);
+        self.policy.anonymous = v1::Role::None.into();
+    }
+
+    pub fn status(&self, pod: &str) -> v1::SecurityStatus {
         let is_anonymous_set = self.policy.anonymous() != v1::Role::Unspecified;
         v1::SecurityStatus {
             anonymous: if is_anonymous_set {
                 self.policy.anonymous
+            } else if self.closed_by_setting.contains(pod) {
+                v1::Role::None.into()
             } else {
                 v1::Role::Admin.into()
             },
@@ -46,6 +67,10 @@ impl Security {
 impl State {
     pub fn secured(&mut self) -> &mut Security {
         self.security.get_or_insert_default()
+    }
+
+    pub(super) fn has_logins(&self) -> bool {
+        self.security.is_some() && !self.is_first_release
     }
 
     pub(super) fn files_of(&self, pod: &str) -> Option<&Files> {
@@ -123,7 +148,13 @@ impl AccessService for Process {
         &self,
         request: Request<v1::SetPolicyRequest>,
     ) -> Result<Response<v1::SetPolicyResponse>, Status> {
-        self.change(|security| security.policy = request.into_inner())
+        let mut policy = request.into_inner();
+        self.change(|security| {
+            if policy.anonymous() == v1::Role::Unspecified {
+                policy.anonymous = security.policy.anonymous;
+            }
+            security.policy = policy;
+        })
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod autoscalers;
 mod backups;
+mod closing;
 mod copies;
 mod founding;
 mod gitops;

@@ -103,7 +103,7 @@ async fn a_volume_that_can_follow_its_pod_is_not_replaced() {
 async fn a_member_leaves_a_marked_node_while_the_budget_holds_the_drain_back() {
     for (spec, key) in [
         (json!({ "replicas": 3 }), "kotoba.dev/remove"),
-        (automatic(), "karpenter.sh/disrupted"),
+        (json!({ "replicas": 3 }), "karpenter.sh/disrupted"),
     ] {
         let mut world = on_local_volumes(spec).await;
         taint(&world, key);
@@ -124,10 +124,47 @@ async fn a_member_leaves_a_marked_node_while_the_budget_holds_the_drain_back() {
 }
 
 #[tokio::test]
-async fn in_manual_mode_the_taint_of_an_autoscaler_moves_nothing() {
-    let mut world = on_local_volumes(json!({ "replicas": 3 })).await;
-    taint(&world, "ToBeDeletedByClusterAutoscaler");
-    assert!(is(&settle(&mut world).await, Ready) && world.api.deleted().is_empty());
+async fn removing_a_taint_cancels_the_move_only_if_a_person_has_set_it() {
+    for (key, stays) in [("kotoba.dev/remove", true), ("ToBeDeletedByClusterAutoscaler", false)] {
+        let mut world = on_local_volumes(json!({ "replicas": 3 })).await;
+        taint(&world, key);
+        world.pass().await.unwrap();
+        let untaint = |node: &mut Value| node["spec"]["taints"] = Value::Null;
+        world.api.store().edit("nodes", "node-1", untaint);
+        settle(&mut world).await;
+        world.run_until_ready().await;
+        assert_eq!(member_ids(&world).contains(&2), stays, "{key}");
+    }
+}
+
+#[tokio::test]
+async fn karpenter_may_not_remove_the_node_of_a_local_volume() {
+    for has_local_volumes in [true, false] {
+        let mut world = World::new(json!({ "replicas": 1 }));
+        world.has_local_volumes = has_local_volumes;
+        world.run_until_ready().await;
+        let manage = |node: &mut Value| node["metadata"]["labels"]["karpenter.sh/nodepool"] = json!("default");
+        world.api.store().edit("nodes", "node-0", manage);
+        assert!(is(&settle(&mut world).await, Ready) && world.api.deleted().is_empty());
+        let annotation = &world.object("pods", "g-0")["metadata"]["annotations"]["karpenter.sh/do-not-disrupt"];
+        assert_eq!(annotation == "true", has_local_volumes);
+        // A plain drain stays allowed.
+        assert_eq!(world.object("poddisruptionbudgets", "g")["spec"]["minAvailable"], 0);
+    }
+}
+
+#[tokio::test]
+async fn the_only_member_keeps_its_data_when_karpenter_removes_its_node() {
+    let mut world = on_local_volumes(json!({ "replicas": 1 })).await;
+    let taints = json!([{ "key": "karpenter.sh/disrupted", "effect": "NoSchedule" }]);
+    world
+        .api
+        .store()
+        .edit("nodes", "node-0", |node| node["spec"]["taints"] = taints);
+    world.pass().await.unwrap();
+    assert_eq!(world.object("poddisruptionbudgets", "g")["spec"]["minAvailable"], 1);
+    world.run_until_ready().await;
+    assert_eq!(nodes_of_pods(&world), ["node-1"]);
 }
 
 #[tokio::test]

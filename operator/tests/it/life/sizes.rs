@@ -1,6 +1,6 @@
 //! Volumes that grow by themselves, and edits that would make them too small.
 
-use kotoba_operator::crd::ConditionType::Ready;
+use kotoba_operator::crd::ConditionType::{Ready, Stalled};
 use serde_json::{Value, json};
 
 use super::{assert_condition, assert_stalled, settle, uids};
@@ -51,6 +51,31 @@ async fn volumes_grow_once_for_each_shortage_and_stop_at_the_limit() {
     world.put_cluster(json!({ "replicas": 3, "storage": storage }));
     assert_condition(&settle(&mut world).await, "VolumesHealthy True Ok", &[]);
     assert!(is(&world.status(), Ready) && uids(&world, "pods") == pods);
+}
+
+#[tokio::test]
+async fn the_waiting_time_of_a_provider_is_a_wait_and_no_advice_shrinks_a_volume() {
+    let mut world = with_storage(json!({ "size": "10Gi", "maxSize": "200Gi" })).await;
+    world.database.state().data_and_room_bytes = (8 * GIB, 2 * GIB);
+    world.let_time_pass(60);
+    settle(&mut world).await;
+    let fail = async |message: &str| {
+        let error = json!({ "type": "ControllerResizeError", "status": "True", "message": message });
+        world.api.store().edit(CLAIMS, "data-g-0", |claim| {
+            claim["status"]["conditions"] = json!([error])
+        });
+        world.pass().await.unwrap();
+        world.let_time_pass(6 * 3600);
+        world.pass().await.unwrap();
+        world.status()
+    };
+    let status = fail("api error VolumeModificationRateExceeded: Wait at least 6 hours").await;
+    assert_condition(&status, "VolumesHealthy False ResizeDeferred", &["data-g-0", "6 hours"]);
+    assert!(is(&status, Ready) && !is(&status, Stalled), "{status:#?}");
+    assert_stalled(
+        &fail("quota exceeded").await,
+        &["Lower spec.storage.maxSize to 15360Mi"],
+    );
 }
 
 #[tokio::test]

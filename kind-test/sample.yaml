@@ -1,5 +1,6 @@
 # A graph database of three members, one in each zone. What is not named here has a default that needs no thought;
-# `kubectl explain kotobacluster.spec` tells them all.
+# `kubectl explain kotobacluster.spec` tells them all. Clients log in, and the password of the user admin is in the
+# Secret sample-admin.
 apiVersion: kotoba.dev/v1alpha1
 kind: KotobaCluster
 metadata:
@@ -8,8 +9,6 @@ metadata:
 spec:
   # Members: one process with a disk of its own each. Raise it and watch partitions move (kubectl scale works too).
   replicas: 3
-  # Clients log in. The password of the user admin is in the Secret sample-admin; `users` names more.
-  access: {}
   storage:
     size: 1Gi
   topology:

@@ -47,7 +47,7 @@ pub struct RunArgs {
     /// Run only the steps that `make e2e` runs
     #[arg(long, conflicts_with = "only")]
     pub short: bool,
-    /// Run only the upgrades from the two oldest releases, and the steps that they need
+    /// Run only the upgrades from the releases before the two latest, and the steps that they need
     #[arg(long, conflicts_with_all = ["only", "short"])]
     pub oldest_upgrades: bool,
     /// Omit the steps that `kind-test steps` lists after this one

@@ -36,6 +36,8 @@ pub enum Release {
     Third,
     /// 0.4.0 has format level 3.
     Fourth,
+    /// 0.5.0 has format level 4. It is the last release that founds open clusters by default.
+    Fifth,
 }
 
 impl Release {
@@ -45,6 +47,7 @@ impl Release {
             Release::Second => "fb0dd75",
             Release::Third => "8aa8fc0d",
             Release::Fourth => "fb35b765",
+            Release::Fifth => "763f61c0",
         }
     }
 }

@@ -138,7 +138,10 @@ pub(super) async fn once(trial: &Trial, name: &str, store: &Value) -> Result<Val
 /// Then the cluster is made again on the disks that it has left.
 async fn recover(trial: &mut Trial, recovery: Value) -> Result<()> {
     let namespace = trial.installation.namespace;
-    let spec = json!({"replicas": MEMBERS, "partitions": PARTITIONS, "storage": {"size": "1Gi"}, "bootstrap": {"recovery": recovery}});
+    let spec = json!({
+        "replicas": MEMBERS, "partitions": PARTITIONS, "storage": {"size": "1Gi"},
+        "access": {"anonymous": "Admin"}, "bootstrap": {"recovery": recovery},
+    });
     let recovered = apply(trial, "KotobaCluster", RECOVERED, spec.clone()).await?;
     for condition in ["BackupFresh", "Restorable"] {
         trial.resource().wait_for(condition, "True", RUN_LIMIT).await?;

@@ -18,7 +18,7 @@ const MERGE_AFTER_S: u32 = 20;
 /// Volumes, three starts, the founding and its elections.
 const READY_LIMIT: Duration = Duration::from_secs(300);
 
-/// Small disks, and never two members of three in one zone.
+/// Small disks, never two members of three in one zone, and no login, which has steps of its own.
 fn manifest(installation: Installation) -> Value {
     json!({
         "apiVersion": "kotoba.dev/v1alpha1",
@@ -26,6 +26,7 @@ fn manifest(installation: Installation) -> Value {
         "metadata": {"name": installation.cluster, "namespace": installation.namespace},
         "spec": {
             "replicas": MEMBERS,
+            "access": {"anonymous": "Admin"},
             "config": {"mergeAfterS": MERGE_AFTER_S},
             "storage": {"size": "1Gi"},
             "topology": {"whenUnsatisfiable": "DoNotSchedule"},

@@ -61,7 +61,7 @@ pub async fn install(trial: &mut Trial) -> Result<()> {
         .run(&format!("status graph -n {NAMESPACE} --as view-user"))
         .await?;
     ensure!(
-        shown.contains("neo4j://graph.kotoba-test-shop.svc:7687"),
+        shown.contains("neo4j+s://graph.kotoba-test-shop.svc:7687"),
         "the plugin shows {shown}"
     );
     as_admin(&["uninstall", "shop"]).run(HELM_LIMIT).await?;

@@ -1,4 +1,4 @@
-//! Uses the features of format level 4, on a cluster of the fourth release that reaches that level by an upgrade.
+//! Uses the features of format level 4, on a cluster that reaches that level by an upgrade or was founded with it.
 
 use std::time::Duration;
 
@@ -64,8 +64,8 @@ pub async fn are_refused(trial: &mut Trial) -> Result<()> {
     statements::wait_for_upgrade(trial, &CHANGES).await
 }
 
-/// Uses the features after the upgrade is finished. The cluster has been founded with this number of partitions.
-pub async fn work(trial: &mut Trial, partitions: u32) -> Result<()> {
+/// Stores a placed database, a copy, an index with expiry, a trigger and a job.
+pub async fn store(trial: &mut Trial) -> Result<()> {
     let resource = trial.resource();
     resource.edit(&json!({"spec": {"changes": {}}})).await?;
     resource.wait_for("ChangesRecorded", "True", CHANGE_LIMIT).await?;
@@ -74,6 +74,12 @@ pub async fn work(trial: &mut Trial, partitions: u32) -> Result<()> {
     for fact in LATER_FACTS {
         statements::comes_to_hold(trial, fact).await?;
     }
+    Ok(())
+}
+
+/// Uses the features after the upgrade is finished. The cluster has been founded with this number of partitions.
+pub async fn work(trial: &mut Trial, partitions: u32) -> Result<()> {
+    store(trial).await?;
     check_facts(trial).await?;
     // Each partition is split into four at once, and these are merged again.
     for count in [partitions * 4, partitions] {
@@ -84,7 +90,7 @@ pub async fn work(trial: &mut Trial, partitions: u32) -> Result<()> {
     Ok(())
 }
 
-/// Stops all members through `replicas: 0`, and checks after their start what [`work`] has stored.
+/// Stops all members through `replicas: 0`, and checks after their start what [`store`] has stored.
 pub async fn survive_suspension(trial: &mut Trial) -> Result<()> {
     trial.resource().edit(&json!({"spec": {"replicas": 0}})).await?;
     trial.pods().wait_for_none(CHANGE_LIMIT).await?;
@@ -95,7 +101,8 @@ pub async fn survive_suspension(trial: &mut Trial) -> Result<()> {
     statements::comes_to_hold(trial, "MATCH (n:Clock) RETURN n.ticks > 0 AS holds").await
 }
 
-async fn check_facts(trial: &mut Trial) -> Result<()> {
+/// Checks what [`store`] has stored.
+pub async fn check_facts(trial: &mut Trial) -> Result<()> {
     statements::hold(trial, &FACTS).await?;
     statements::hold(trial, &LATER_FACTS).await?;
     statements::is_refused(trial, "USE archive CREATE ()", "read-only").await

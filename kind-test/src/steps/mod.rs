@@ -306,6 +306,28 @@ pub const ALL: &[Step] = &[
         30,
         upgrade::from_fourth_release
     ).with_own_operator(),
+    step!(
+        "upgrade-level-4",
+        "the fifth release is rolled to this one, back, and forward again under a writer; its data are checked after every roll",
+        30,
+        upgrade::from_fifth_release
+    ).with_own_operator(),
+    step!(
+        "open-upgraded",
+        "an open cluster of the fifth release keeps its clients under this operator, this image and a new resource",
+        20,
+        life::closing::open_cluster_is_upgraded
+    ).with_own_operator(),
+    life_step!(
+        "closed",
+        "a manifest without access refuses a stranger's pod and admits admin, also when it is applied again",
+        life::closing::by_default
+    ),
+    life_step!(
+        "closed-older-image",
+        "the same holds with the image of the fifth release",
+        life::closing::with_older_image
+    ),
     life_step!(
         "blocked-rotation",
         "a pod that is down blocks a new CA, is named, and returns",
@@ -344,15 +366,15 @@ pub const ALL: &[Step] = &[
     ).with_own_operator(),
     step!(
         "older-operator",
+        "this operator takes over from that of the fifth release, and restarts no pod",
+        15,
+        life::older_operator::of_fifth_release
+    ).with_own_operator(),
+    step!(
+        "older-operator-level-3",
         "this operator takes over from that of the fourth release, and restarts no pod",
         15,
         life::older_operator::of_fourth_release
-    ).with_own_operator(),
-    step!(
-        "older-operator-level-2",
-        "this operator takes over from that of the third release, and restarts no pod",
-        15,
-        life::older_operator::of_third_release
     ).with_own_operator(),
     life_step!(
         "upgrade-stopped",
@@ -595,12 +617,13 @@ const SHORT: &[&str] = &[
     "scale-out",
     "scale-in",
     "roll",
+    "closed",
     "delete-cluster",
     "uninstall",
 ];
 
-/// The upgrades from the two oldest releases, which run only on request.
-const OLDEST_UPGRADES: &[&str] = &["upgrade", "upgrade-level-1"];
+/// The upgrades from the releases before the two latest, which run only on request.
+const OLDEST_UPGRADES: &[&str] = &["upgrade", "upgrade-level-1", "upgrade-level-2"];
 
 /// These steps also run with `--only`, because later steps need what they find out.
 const ALWAYS: &[&str] = &["kubernetes", "images"];
@@ -666,7 +689,14 @@ mod tests {
 
     #[test]
     fn the_oldest_upgrades_run_only_on_request() {
-        let expected = ["kubernetes", "images", "install", "upgrade", "upgrade-level-1"];
+        let expected = [
+            "kubernetes",
+            "images",
+            "install",
+            "upgrade",
+            "upgrade-level-1",
+            "upgrade-level-2",
+        ];
         assert_eq!(names("--oldest-upgrades").unwrap(), expected);
         assert_eq!(names("").unwrap().len(), ALL.len() - OLDEST_UPGRADES.len());
     }

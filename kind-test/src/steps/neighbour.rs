@@ -65,7 +65,7 @@ fn manifest(namespace: &str) -> Value {
         "apiVersion": "kotoba.dev/v1alpha1",
         "kind": "KotobaCluster",
         "metadata": {"name": NAME, "namespace": namespace},
-        "spec": {"replicas": 1, "partitions": 4, "storage": {"size": "256Mi"}},
+        "spec": {"replicas": 1, "partitions": 4, "access": {"anonymous": "Admin"}, "storage": {"size": "256Mi"}},
     })
 }
 

@@ -58,6 +58,7 @@ fn manifest() -> Value {
         "metadata": {"name": NAME},
         "spec": {
             "replicas": 3,
+            "access": {"anonymous": "Admin"},
             "partitions": 4,
             "update": {"minReadySeconds": 0},
             "storage": {"size": "256Mi", "claimTemplate": {"metadata": of_team}},

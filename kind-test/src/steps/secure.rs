@@ -29,7 +29,7 @@ const LIMIT: Duration = Duration::from_secs(240);
 /// Three times a kubelet's look at the Secret.
 const ROTATION_LIMIT: Duration = Duration::from_secs(600);
 
-/// Secures a cluster that this build has founded.
+/// Secures a cluster that this build has founded, and that was open on request.
 pub async fn new_cluster(trial: &mut Trial) -> Result<()> {
     life::create(trial, json!({"replicas": MEMBERS})).await?;
     secure(trial).await?;
@@ -65,7 +65,9 @@ pub async fn secure(trial: &mut Trial) -> Result<()> {
         {"name": "shop", "role": "Writer", "passwordSecret": "shop"},
         {"name": "report", "role": "Reader", "passwordSecret": "report"},
     ]);
-    resource.edit(&json!({"spec": {"access": {"users": users}}})).await?;
+    resource
+        .edit(&json!({"spec": {"access": {"anonymous": "None", "users": users}}}))
+        .await?;
     say(resource
         .wait_for_reason(("AccessControlled", "True", "LoginRequired"), LIMIT)
         .await?);

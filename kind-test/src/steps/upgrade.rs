@@ -1,7 +1,7 @@
 //! A second cluster starts with a released build. It is rolled to this build, back, and forward again, and then the upgrade is
 //! finished. No request of the writer may fail. The cluster of the first release is also secured afterwards, and that of the third
 //! uses the features of level 3. The fourth release uses those features itself, and its data are checked after every roll.
-//! Its cluster then uses the features of level 4.
+//! Its cluster then uses the features of level 4. That of the fifth release uses those from its start.
 
 use std::time::Duration;
 
@@ -41,6 +41,10 @@ pub async fn from_third_release(main: &mut Trial) -> Result<()> {
 
 pub async fn from_fourth_release(main: &mut Trial) -> Result<()> {
     upgrade(main, Release::Fourth).await
+}
+
+pub async fn from_fifth_release(main: &mut Trial) -> Result<()> {
+    upgrade(main, Release::Fifth).await
 }
 
 /// Follows the manual's procedure for a cluster that is more than two releases behind.
@@ -90,16 +94,23 @@ async fn upgrade(main: &mut Trial, release: Release) -> Result<()> {
 }
 
 async fn story(trial: &mut Trial, release: Release, released: &Image, present: &Image) -> Result<()> {
-    let manifest = json!({
+    let mut manifest = json!({
         "apiVersion": "kotoba.dev/v1alpha1",
         "kind": "KotobaCluster",
         "metadata": {"name": NAME, "namespace": trial.installation.namespace},
         "spec": {"replicas": MEMBERS, "partitions": PARTITIONS, "image": released.name(), "storage": {"size": "1Gi"}},
     });
+    // The first release has no logins, and is open without being asked.
+    if release != Release::First {
+        manifest["spec"]["access"] = json!({"anonymous": "Admin"});
+    }
     trial.resource().apply(&manifest).await?;
     trial.resource().wait_for("Ready", "True", ROLL_LIMIT).await?;
-    if release == Release::Fourth {
+    if release >= Release::Fourth {
         new_features::store(trial).await?;
+    }
+    if release == Release::Fifth {
+        level_4::store(trial).await?;
     }
     check_released_data(trial, release).await?;
     let writer = trial.writer().await?;
@@ -115,12 +126,12 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
             "an index was not refused:{said}"
         ),
         // The released build has to maintain this index after the rollback.
-        Release::Second | Release::Third | Release::Fourth => {
+        Release::Second | Release::Third | Release::Fourth | Release::Fifth => {
             ensure!(created.status.success(), "an index was refused:{said}")
         }
     }
     match release {
-        Release::First | Release::Second => {}
+        Release::First | Release::Second | Release::Fifth => {}
         Release::Third => new_features::are_refused(trial).await?,
         Release::Fourth => level_4::are_refused(trial).await?,
     }
@@ -141,7 +152,7 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
         .await?);
     writer.wait_for_more(40).await?;
     match release {
-        Release::First | Release::Second => {}
+        Release::First | Release::Second | Release::Fifth => {}
         Release::Third => new_features::work(trial).await?,
         Release::Fourth => level_4::work(trial, PARTITIONS).await?,
     }
@@ -152,7 +163,7 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
         Release::Second => Ok(()),
         // The next writer uses another database, so it needs a new record of acknowledged writes.
         Release::Third => life::tenants::in_running_cluster(&mut trial.neighbour(NAME)?).await,
-        Release::Fourth => {
+        Release::Fourth | Release::Fifth => {
             level_4::survive_suspension(trial).await?;
             check_released_data(trial, release).await?;
             trial.verify_writes().await
@@ -160,21 +171,25 @@ async fn story(trial: &mut Trial, release: Release, released: &Image, present: &
     }
 }
 
-/// Checks the database, the role and the vectors that the fourth release has stored. Earlier releases have none.
+/// Checks the database, the role and the vectors that the fourth release has stored, and what the fifth adds to them.
 async fn check_released_data(trial: &mut Trial, release: Release) -> Result<()> {
     match release {
         Release::First | Release::Second | Release::Third => Ok(()),
         Release::Fourth => new_features::check_facts(trial, new_features::NEO4J_VERSION).await,
+        Release::Fifth => {
+            new_features::check_facts(trial, new_features::NEO4J_VERSION).await?;
+            level_4::check_facts(trial).await
+        }
     }
 }
 
-async fn finish(trial: &Trial) -> Result<()> {
+pub(super) async fn finish(trial: &Trial) -> Result<()> {
     let command = format!("exec {}-0 -- /kotoba upgrade finish", trial.installation.cluster);
     say(Kubectl::find(trial).await?.run(&command).await?);
     can_go_back(trial, false).await
 }
 
-async fn roll_to(trial: &mut Trial, image: &Image) -> Result<()> {
+pub(super) async fn roll_to(trial: &mut Trial, image: &Image) -> Result<()> {
     trial.resource().edit(&json!({"spec": {"image": image.name()}})).await?;
     wait_for_image(trial, image).await
 }

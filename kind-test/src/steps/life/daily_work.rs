@@ -5,7 +5,8 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
-use super::{LIMIT, apply, create, delete_with_disks, expect, expect_stall, wait_until_ready};
+use super::closing::LOGIN_REQUIRED;
+use super::{LIMIT, create, delete_with_disks, expect};
 use crate::kubectl::Kubectl;
 use crate::kubernetes::resource::Resource;
 use crate::process::Program;
@@ -142,14 +143,13 @@ async fn look_at_it(trial: &Trial) -> Result<()> {
 
 async fn recover(trial: &Trial, store: Value) -> Result<()> {
     let mut copy = trial.neighbour("daily-copy")?;
-    let recovered = apply(
+    // Without further fields, the copy is closed and has the archived changes too.
+    let recovered = create(
         &copy,
-        json!({"bootstrap": {"recovery": {"store": store, "to": "latest"}}}),
+        json!({"access": null, "bootstrap": {"recovery": {"store": store}}}),
     )
     .await?;
-    expect_stall(&recovered, "RestoreFailed", &["required a login", "spec.access"]).await?;
-    recovered.edit(&json!({"spec": {"access": {}}})).await?;
-    wait_until_ready(&recovered).await?;
+    expect(&recovered, LOGIN_REQUIRED, &[]).await?;
     let count = shell(&copy, "MATCH (n) RETURN count(n) AS nodes").await?;
     ensure!(count.contains(r#""nodes":3"#), "the recovered cluster has {count}");
     delete_with_disks(&mut copy).await

@@ -21,11 +21,7 @@ const GRAPH: &str =
 
 pub async fn follow_and_recover(trial: &mut Trial) -> Result<()> {
     // Clients need no login here, but the follower logs in all the same.
-    let source = create(
-        trial,
-        json!({"replicas": 3, "changes": {}, "access": {"anonymous": "Admin"}}),
-    )
-    .await?;
+    let source = create(trial, json!({"replicas": 3, "changes": {}})).await?;
     expect(&source, ("ChangesRecorded", "True", "Recording"), &["86400 s"]).await?;
     let store = backup::make_volume(trial, VOLUME).await?;
     let spec =

@@ -92,7 +92,7 @@ pub async fn older_image(trial: &mut Trial) -> Result<()> {
     else {
         return Ok(());
     };
-    let resource = create(trial, json!({"image": released.name()})).await?;
+    let resource = create(trial, json!({"image": released.name(), "access": null})).await?;
     write_and_verify(trial).await?;
     resource.edit(&json!({"spec": with_access()})).await?;
     expect_stall(&resource, "AccessPending", &["an image of this release"]).await?;

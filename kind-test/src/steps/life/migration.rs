@@ -2,10 +2,11 @@
 
 use anyhow::{Result, ensure};
 use kotoba_proto::KotobaCluster;
-use serde_json::json;
+use serde_json::{Value, json};
 
+use super::closing::LOGIN_REQUIRED;
 use super::disasters::rows;
-use super::{LIMIT, apply, create, delete_with_disks, expect_stall, finish, wait_until_ready};
+use super::{LIMIT, apply, create, delete_with_disks, expect, expect_stall, finish, wait_until_ready};
 use crate::inventory;
 use crate::kubectl::Kubectl;
 use crate::trial::Trial;
@@ -15,7 +16,7 @@ const GRAPH: &str = "MATCH (a:Person)-[r]->(b) RETURN a.number, r.since, b.numbe
 
 pub async fn from_bolt_server(trial: &mut Trial) -> Result<()> {
     let (name, namespace) = (trial.installation.cluster, trial.installation.namespace);
-    create(trial, json!({"access": {"anonymous": "Admin"}})).await?;
+    create(trial, json!({})).await?;
     let source = KotobaCluster::connect(&trial.address().await?)?;
     rows(
         &source,
@@ -35,11 +36,10 @@ pub async fn from_bolt_server(trial: &mut Trial) -> Result<()> {
         json!({"replicas": 3, "access": {"anonymous": "Writer"}, "bootstrap": {"neo4j": neo4j}})
     };
     let mut second = trial.neighbour("moved")?;
-    let mut open = spec("neo4j");
-    open.as_object_mut().map(|fields| fields.remove("access"));
-    let resource = apply(&second, open).await?;
-    expect_stall(&resource, "MigrationRefused", &["spec.access"]).await?;
-    apply(&second, spec("misspelt")).await?;
+    let mut closed = spec("misspelt");
+    closed["access"] = Value::Null;
+    let resource = apply(&second, closed).await?;
+    expect(&resource, LOGIN_REQUIRED, &[]).await?;
     expect_stall(
         &resource,
         "MigrationFailed",

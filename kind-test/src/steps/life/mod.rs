@@ -4,6 +4,7 @@
 
 mod application;
 pub mod backups;
+pub mod closing;
 pub mod copies;
 pub mod daily_work;
 pub mod disasters;
@@ -58,17 +59,21 @@ pub async fn with_own_cluster(
     delete_with_disks(&mut trial).await
 }
 
-/// Applies a small cluster. The given fields replace those of its spec.
+/// Applies a small cluster that needs no login. The given fields replace those of its spec, and null removes one.
 async fn apply(trial: &Trial, fields: Value) -> Result<Resource> {
     let mut spec = json!({
         "replicas": 1,
         "partitions": 4,
+        "access": {"anonymous": "Admin"},
         "storage": {"size": "1Gi"},
         "resources": {"requests": {"cpu": "10m"}},
         "update": {"minReadySeconds": 0},
     });
     for (field, value) in fields.as_object().context("the fields are no object")? {
         spec[field] = value.clone();
+    }
+    if let Some(fields) = spec.as_object_mut() {
+        fields.retain(|_, value| !value.is_null());
     }
     super::backup::apply(trial, "KotobaCluster", trial.installation.cluster, spec).await
 }

@@ -11,12 +11,12 @@ use crate::steps::absence::replace_operator;
 use crate::steps::{backup, operator};
 use crate::trial::Trial;
 
-pub async fn of_third_release(main: &mut Trial) -> Result<()> {
-    take_over(main, Release::Third, "third-operator").await
-}
-
 pub async fn of_fourth_release(main: &mut Trial) -> Result<()> {
     take_over(main, Release::Fourth, "fourth-operator").await
+}
+
+pub async fn of_fifth_release(main: &mut Trial) -> Result<()> {
+    take_over(main, Release::Fifth, "fifth-operator").await
 }
 
 async fn take_over(main: &mut Trial, release: Release, name: &'static str) -> Result<()> {
@@ -25,7 +25,7 @@ async fn take_over(main: &mut Trial, release: Release, name: &'static str) -> Re
     };
     replace_operator(main, &released).await?;
     let mut trial = main.neighbour(name)?;
-    let spec = json!({"replicas": 3, "changes": {}, "readReplicas": [{"name": "a"}]});
+    let spec = json!({"replicas": 3, "access": null, "changes": {}, "readReplicas": [{"name": "a"}]});
     let cluster = create(&trial, spec).await?;
     let store = backup::make_volume(&trial, name).await?;
     let spec = json!({"cluster": name, "store": store, "schedule": "0 3 1 1 *", "continuous": true});
@@ -36,8 +36,6 @@ async fn take_over(main: &mut Trial, release: Release, name: &'static str) -> Re
     ensure!(before.len() == 5, "the pods are {before:?}");
 
     replace_operator(main, main.images()?).await?;
-    // The operator of the third release does not write this condition.
-    cluster.wait_for("Writable", "True", LIMIT).await?;
     operator::wait_for_another_look(&cluster).await?;
     wait_until_ready(&cluster).await?;
     write_and_verify(&mut trial).await?;

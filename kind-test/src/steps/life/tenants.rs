@@ -47,7 +47,7 @@ pub async fn two_databases(trial: &mut Trial) -> Result<()> {
 /// Turns logins on in a cluster that runs, and applies the example of the manual to it.
 pub async fn in_running_cluster(trial: &mut Trial) -> Result<()> {
     let mut spec = with_access();
-    spec["access"] = json!({"serviceAccounts": true});
+    spec["access"] = json!({"anonymous": "None", "serviceAccounts": true});
     let cluster = trial.resource();
     cluster.edit(&json!({"spec": spec})).await?;
     expect(&cluster, ("AccessControlled", "True", "LoginRequired"), &[]).await?;

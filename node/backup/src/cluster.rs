@@ -18,7 +18,7 @@ use crate::create::{Source, Writer};
 use crate::databases::check_store;
 use crate::throttle::{PULSE, Throttle};
 use crate::users::{self, SavedUser};
-use crate::{Error, Head, Listed, Manifest, Progress, State, Store, list};
+use crate::{Error, Head, Listed, Manifest, Progress, State, Store, access, list};
 
 /// A backup that was last written to longer ago is not what a user means by a new one; its hold has ended, too.
 const RESUMED_WITHIN: Duration = Duration::from_secs(60 * 60);
@@ -93,7 +93,7 @@ pub async fn back_up_cluster(
             done => return done,
         }
     }
-    let mut head = open(&calls, &options.tag, users::is_access_restricted(&status), progress).await?;
+    let mut head = open(&calls, &options.tag, access::is_restricted(&status), progress).await?;
     let snapshot = head.to_snapshot();
     let begun = async {
         head.limit_to(options.database.as_deref())?;
@@ -157,7 +157,7 @@ async fn open(
         partition_count: Head::range_count(opened.partition_count, opened.level),
         next_sequence: opened.next_sequence,
         change_stream: Some(opened.change_stream).filter(|stream| *stream > 0),
-        is_access_restricted,
+        is_access_restricted: Some(is_access_restricted),
         database: None,
         schema: opened.schema.into(),
     })

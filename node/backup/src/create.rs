@@ -116,6 +116,7 @@ impl<'a> Writer<'a> {
         Ok(Manifest {
             head: self.head.clone(),
             remarks: Vec::new(),
+            rescued_until: None,
             users: None,
             roles: Vec::new(),
             totals,

@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use kotoba_graph::key::DatabaseId;
+use kotoba_graph::schema::Schema;
 use kotoba_state::kv::LivePair;
 use kotoba_state::meta::{ClusterSchema, DEFAULT_DATABASE};
 
-use crate::{Error, Head, Listed, Store, list};
+use crate::{Error, Head, Listed, Progress, Store, list};
 
 pub(crate) fn decode_schema(bytes: &[u8]) -> Result<ClusterSchema, Error> {
     ClusterSchema::decode(bytes)
@@ -106,6 +107,17 @@ pub(crate) fn last_schema<'a>(first: &[u8], later: impl Iterator<Item = &'a [u8]
     last.last_number = last.last_number.max(seen.last().copied().unwrap_or(0));
     last.dropped = seen;
     Ok(last.encode())
+}
+
+/// Tells the user how to switch on the jobs and the expiry of a restored database, if they are off. `rules` are the saved ones.
+pub(crate) fn remark_on_jobs(name: &str, rules: &[u8], progress: &dyn Progress) {
+    let restored = Schema::decode(rules, &[]).ok().and_then(|schema| schema.unbuilt().ok());
+    if restored.is_some_and(|schema| schema.options.are_jobs_off) {
+        progress.remark(&format!(
+            "jobs and expiry are off in the database {name}, so that they delete nothing that was restored; an admin \
+             starts them with ALTER DATABASE `{name}` SET OPTION jobs 'on'"
+        ));
+    }
 }
 
 /// Returns the name under which a backup lists a database.

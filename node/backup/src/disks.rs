@@ -25,7 +25,8 @@ use self::large_values::with_large_values;
 use self::pieces::newest_pieces;
 use crate::create::{Source, Writer};
 use crate::databases::check_store;
-use crate::{CreateOptions, Error, Head, Listed, Progress, Store, blocking};
+use crate::manifest::RESCUE_TAG;
+use crate::{CreateOptions, Error, Head, Listed, Progress, Store, access, blocking};
 
 const NEWEST: Timestamp = Timestamp(u64::MAX);
 const PAGE_BYTES: usize = 1 << 20;
@@ -58,6 +59,8 @@ struct Newest {
     layout: Layout,
     views: BTreeMap<PartitionId, Arc<dyn Read + Send + Sync>>,
     half_relationships: AtomicU64,
+    /// The last timestamp that the pages which were read are known to have reached.
+    reached: AtomicU64,
 }
 
 /// With `is_partial`, partitions that no disk holds are left out; else they are refused.
@@ -108,14 +111,11 @@ pub async fn back_up_disks(
         level: catalogue.level.max(crate::manifest::FIRST_LEVEL),
         id: Head::new_id(now),
         change_stream: None,
-        is_access_restricted: catalogue
-            .access
-            .anonymous
-            .is_some_and(|role| role != kotoba_state::meta::Role::Admin),
+        is_access_restricted: Some(access::may_be_restricted(&catalogue.access)),
         cluster_id: disks.cluster_id.clone(),
         restored_from: catalogue.restored_from().map(str::to_owned),
         // No other command takes it up: the disks may have changed by then.
-        tag: "from disks".to_owned(),
+        tag: RESCUE_TAG.to_owned(),
         time_ms: now.as_millisecond(),
         order_ms: None,
         snapshot: catalogue.counters.next_timestamp.0,
@@ -130,11 +130,13 @@ pub async fn back_up_disks(
         layout,
         views,
         half_relationships: AtomicU64::new(0),
+        reached: AtomicU64::new(0),
     });
     let writer = Writer::begin(store, head, progress).await?;
     let mut manifest = writer.write_objects(&source, options.parallel).await?;
     // The catalogue may be older than a partition.
     manifest.head.snapshot = manifest.head.snapshot.max(manifest.totals.newest_commit);
+    manifest.rescued_until = Some(source.reached.load(Ordering::Relaxed));
     manifest.remarks = disks.remarks;
     if options.with_users {
         manifest.roles = catalogue.access.roles.encode();
@@ -239,6 +241,9 @@ impl Newest {
             })?;
             if page.blocked.is_empty() {
                 self.half_relationships.fetch_add(halves, Ordering::Relaxed);
+                // A deletion below the floor may have left no trace.
+                let reached = page.newest_commit.max(kv::version_floor(view)?);
+                self.reached.fetch_max(reached.0, Ordering::Relaxed);
                 return Ok((page.pairs.into(), page.resume.or(next_partition)));
             }
             for met in page.blocked {

@@ -41,7 +41,7 @@ pub async fn back_up_first_load<P: Iterator<Item = io::Result<Vec<u8>>> + Send +
         partition_count: USUAL_PARTITIONS,
         next_sequence,
         change_stream: None,
-        is_access_restricted: false,
+        is_access_restricted: Some(false),
         database: None,
         schema: Vec::new(),
     };

@@ -12,7 +12,7 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::stream::{Stream, persistently};
 use crate::transfer::apply_batch;
-use crate::{Error, Progress};
+use crate::{Error, Progress, access};
 
 /// A follower that has caught up asks its source so often.
 const ASK_EVERY: Duration = Duration::from_millis(100);
@@ -40,7 +40,14 @@ pub async fn follow_status(follower: &KotobaCluster) -> Result<FollowStatus, Err
 }
 
 /// Applies the changes of the source until the follower is promoted. It waits while either cluster is unavailable.
-pub async fn follow(source: &KotobaCluster, follower: &KotobaCluster, progress: &dyn Progress) -> Result<(), Error> {
+///
+/// With `allows_anonymous`, the follower may be open although its source requires a login.
+pub async fn follow(
+    source: &KotobaCluster,
+    follower: &KotobaCluster,
+    allows_anonymous: bool,
+    progress: &dyn Progress,
+) -> Result<(), Error> {
     let status = persistently("asking the follower", progress, || follow_status(follower)).await?;
     if status.is_promoted {
         return Ok(());
@@ -59,8 +66,14 @@ pub async fn follow(source: &KotobaCluster, follower: &KotobaCluster, progress: 
         Ok(())
     };
     let stream = stream_of(source, &status);
+    let check_and_read = async {
+        if !allows_anonymous {
+            persistently("asking the clusters", progress, || check_access(source, follower)).await?;
+        }
+        read_all(&stream, status.timestamp, sender, progress).await
+    };
     let ended = tokio::select! {
-        ended = read_all(&stream, status.timestamp, sender, progress) => ended,
+        ended = check_and_read => ended,
         ended = apply_all => ended,
         // The source may be lost, and then no batch is refused.
         () = promotion_of(follower) => Ok(()),
@@ -69,6 +82,14 @@ pub async fn follow(source: &KotobaCluster, follower: &KotobaCluster, progress: 
         Err(_) if follow_status(follower).await.is_ok_and(|status| status.is_promoted) => Ok(()),
         ended => ended,
     }
+}
+
+/// Fails if the source requires a login, and the follower is open without its owner having asked for that.
+pub(crate) async fn check_access(source: &KotobaCluster, follower: &KotobaCluster) -> Result<(), Error> {
+    if access::is_restricted(&source.get_status().await?) {
+        access::refuse_open_target(&follower.get_status().await?, "the source requires a login")?;
+    }
+    Ok(())
 }
 
 async fn promotion_of(follower: &KotobaCluster) {

@@ -4,6 +4,7 @@
 //!
 //! Everything here is a client. It holds the credentials of the store, which members never see.
 
+mod access;
 mod archive;
 mod cluster;
 mod create;
@@ -17,6 +18,7 @@ pub mod fuzz;
 mod listing;
 mod manifest;
 mod object;
+mod plan;
 mod promote;
 mod prune;
 mod restore;
@@ -30,6 +32,7 @@ mod transfer;
 mod users;
 mod verify;
 
+pub use access::refuse_open_target;
 pub use archive::{ArchiveOptions, Target, archive, reach, verify_archive};
 pub use cluster::{CreateOptions, back_up_cluster};
 pub use databases::normal_name;
@@ -39,12 +42,12 @@ pub use first_load::{FIRST_LOAD_TIMESTAMP, back_up_first_load};
 pub use follow::{follow, follow_status};
 pub use listing::{Choice, Listed, State, choose, list};
 pub use manifest::{Head, Manifest, Totals};
+pub use plan::Goal;
 pub use promote::{promote, switch_over};
 pub use prune::{Retention, Series, prune};
-pub use restore::{Goal, Logins, restore, restore_as};
+pub use restore::{Logins, restore, restore_as};
 pub use restore_database::{DatabaseChoice, restore_database};
 pub use store::{Store, StoreOptions};
-pub use users::is_access_restricted;
 pub use verify::verify;
 
 /// Hears how long work goes.

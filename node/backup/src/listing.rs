@@ -63,6 +63,14 @@ impl Listed {
         matches!(self.state, State::Complete(_)) && !self.is_partial()
     }
 
+    /// Returns the manifest if it can be read, whatever the state of the objects.
+    fn readable_manifest(&self) -> Option<&Manifest> {
+        match &self.state {
+            State::Complete(manifest) | State::Broken(manifest, _) => Some(manifest),
+            State::Unfinished(_) | State::Unreadable(_) | State::Damaged | State::OfLaterRelease => None,
+        }
+    }
+
     /// An id has only the second. Within that second, a backup whose manifest cannot be read may be the newest.
     pub(crate) fn order_ms(&self) -> i64 {
         match self.head() {
@@ -115,13 +123,35 @@ pub async fn list(store: &Store, cluster_id: Option<&str>) -> Result<Vec<Listed>
     let listed: Vec<Option<Listed>> = read.buffered(READS_AT_ONCE).collect().await;
     let mut listed = Vec::from_iter(listed.into_iter().flatten());
     listed.sort_by_key(Listed::order_ms);
+    place_rescues(&mut listed);
     Ok(listed)
+}
+
+/// Moves each rescue before the preceding backups of its cluster that hold later commits. Its time says nothing about its disks.
+///
+/// The other backups stay in the order of their times, because a cluster that is founded again starts its timestamps again.
+fn place_rescues(backups: &mut [Listed]) {
+    for position in 0..backups.len() {
+        let rescue = &backups[position];
+        let Some(own) = rescue.readable_manifest().filter(|manifest| manifest.head.is_rescue()) else {
+            continue;
+        };
+        let preceding = backups[..position].iter().enumerate().rev();
+        let place = preceding
+            .filter(|(_, other)| other.cluster_id == rescue.cluster_id)
+            .filter_map(|(place, other)| Some((place, other.readable_manifest()?)))
+            .take_while(|(_, other)| other.covered_until() > own.covered_until())
+            .last()
+            .map_or(position, |(place, _)| place);
+        backups[place..=position].rotate_right(1);
+    }
 }
 
 /// Returns the position that puts a new backup after all others of its cluster, unless its time does that.
 pub(crate) async fn order_after_others(store: &Store, head: &Head) -> Option<i64> {
     // Credentials may allow nothing but writing.
-    let last = list(store, Some(&head.cluster_id)).await.ok()?.last()?.order_ms();
+    let others = list(store, Some(&head.cluster_id)).await.ok()?;
+    let last = others.iter().map(Listed::order_ms).max()?;
     (last >= head.time_ms).then(|| last.saturating_add(1))
 }
 
@@ -207,6 +237,14 @@ pub async fn choose(store: &Store, choice: &Choice, progress: &dyn Progress) -> 
             ));
         }
     }
+    if let Some((newest, others)) = backups.split_last() {
+        for rescue in others.iter().filter(|other| other.order_ms() > newest.order_ms()) {
+            progress.remark(&format!(
+                "the backup {} was made later, but from disks that hold no later commit; name it with --backup to use it",
+                rescue.id
+            ));
+        }
+    }
     backups.pop().ok_or_else(|| {
         let backup = choice.backup.as_ref().map_or("finished backup".to_owned(), |id| format!("backup {id}"));
         let of = choice.cluster_id.as_ref().map(|id| format!(" of cluster {id}"));
@@ -233,7 +271,8 @@ pub async fn choose_to_restore(store: &Store, choice: &Choice, progress: &dyn Pr
     let descendants = descendants_of(cluster_id, &backups);
     backups.retain(|backup| match &backup.state {
         State::Complete(manifest) => {
-            descendants.contains(&manifest.head.cluster_id) && manifest.head.time_ms > head.time_ms
+            let may_be_newer = head.is_rescue() || manifest.head.time_ms > head.time_ms;
+            descendants.contains(&manifest.head.cluster_id) && may_be_newer
         }
         State::Broken(..) | State::Unreadable(_) | State::Unfinished(_) | State::Damaged | State::OfLaterRelease => {
             false

@@ -21,6 +21,8 @@ pub const FAILED: &str = "failed-verification.txt";
 const FORMAT: u32 = 1;
 /// Backups exist from this format level on.
 pub(crate) const FIRST_LEVEL: u32 = 1;
+/// The tag of a *rescue*, which is a backup from the disks of stopped members.
+pub(crate) const RESCUE_TAG: &str = "from disks";
 const BEFORE_CHECKSUM: &str = r#"{"checksum":""#;
 const BEFORE_CONTENT: &str = r#"","content":"#;
 const END: &str = "}\n";
@@ -51,9 +53,9 @@ pub struct Head {
     /// The change stream that continues the snapshot, if the cluster recorded its changes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub change_stream: Option<u64>,
-    /// Clients without a login did not have all rights. Backups of earlier releases do not record this.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_access_restricted: bool,
+    /// Whether clients without a login lacked some rights. Releases 0.4.0 and 0.5.0 write only `true`, and earlier ones nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub is_access_restricted: Option<bool>,
     /// The name of the only database in the backup. It is none for a backup of the whole cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub database: Option<String>,
@@ -69,6 +71,9 @@ pub struct Manifest {
     /// What may be missing, where it was read from disks.
     pub remarks: Vec<String>,
     pub totals: Totals,
+    /// For a rescue, the last timestamp that its disks are known to have reached. Releases before 0.6.0 do not record it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rescued_until: Option<u64>,
     /// In the order of a restore: the first of every partition, then the second of each.
     pub objects: Vec<ObjectEntry>,
     /// This is none unless the backup was made with its users.
@@ -147,6 +152,10 @@ impl Head {
         Timestamp::from_second(self.time_ms / 1_000).unwrap_or_default()
     }
 
+    pub(crate) fn is_rescue(&self) -> bool {
+        self.tag == RESCUE_TAG
+    }
+
     pub(crate) fn to_snapshot(&self) -> BackupSnapshot {
         BackupSnapshot {
             backup_id: self.id.clone(),
@@ -159,6 +168,17 @@ impl Head {
 impl Manifest {
     pub fn stored_bytes(&self) -> u64 {
         bytes_of(&self.objects)
+    }
+
+    /// Returns the timestamp up to which the backup holds the commits of its cluster.
+    ///
+    /// The snapshot of a rescue cannot serve, because it is the end of a whole range of timestamps that the cluster had reserved.
+    pub(crate) fn covered_until(&self) -> u64 {
+        if self.head.is_rescue() {
+            self.rescued_until.unwrap_or(self.totals.newest_commit)
+        } else {
+            self.head.snapshot
+        }
     }
 }
 

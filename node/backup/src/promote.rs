@@ -8,7 +8,7 @@ use kotoba_proto::v1::{FollowStatus, PromoteResponse};
 use kotoba_proto::{ClusterError, KotobaCluster};
 use tokio::time::{Instant, sleep};
 
-use crate::follow::{follow_status, stream_of};
+use crate::follow::{check_access, follow_status, stream_of};
 use crate::stream::Stream;
 use crate::transfer::apply_batch;
 use crate::{Error, Progress};
@@ -19,13 +19,19 @@ const REMARK_EVERY: Duration = Duration::from_secs(5);
 const STALLED_AFTER: Duration = Duration::from_secs(30 * 60);
 
 /// Makes the source read-only, applies its last changes, and promotes the follower. It can be repeated after any failure.
+///
+/// With `allows_anonymous`, the follower may be open although its source requires a login.
 pub async fn switch_over(
     source: &KotobaCluster,
     follower: &KotobaCluster,
+    allows_anonymous: bool,
     progress: &dyn Progress,
 ) -> Result<PromoteResponse, Error> {
     let status = follow_status(follower).await?;
     if !status.is_promoted {
+        if !allows_anonymous {
+            check_access(source, follower).await?;
+        }
         let stream = stream_of(source, &status);
         // The source takes writes until the follower has caught up and built its indexes.
         let mut position = status.timestamp;

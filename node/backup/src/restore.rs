@@ -12,36 +12,27 @@ use kotoba_proto::v1::restore_status::State;
 use kotoba_proto::v1::{BeginReplayRequest, BeginRestoreRequest, IngestRequest, NoteLoadedRequest, RestoreStatus};
 use kotoba_proto::{ClusterError, KotobaCluster};
 use kotoba_state::kv::{LivePair, slot_of};
+use kotoba_state::meta::DEFAULT_DATABASE;
 use kotoba_state::placement::{MAX_PARTITIONS, SLOTS, partition_of_slot};
 use tokio::time::{Instant, sleep};
 
 use crate::archive::Recovery;
-use crate::listing::choose_to_restore;
+use crate::databases::{decode_schema, remark_on_jobs};
 use crate::manifest::ObjectEntry;
+use crate::plan::Plan;
 use crate::verify::{OBJECTS_AT_ONCE, blocks_of};
-use crate::{Choice, Error, Listed, Manifest, Progress, Store, Target, blocking, users};
+use crate::{Choice, Error, Goal, Listed, Manifest, Progress, Store, Target, blocking, users};
 
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 const NEXT_SPLIT_WITHIN: Duration = Duration::from_secs(60);
-
-/// What a restore makes of the cluster.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Goal {
-    /// It holds the backup.
-    Backup,
-    /// It holds the backup, takes no writes, and can follow the backup's cluster.
-    Follower,
-    /// It holds the graph of a later moment, which is reached by the archive.
-    At(Target),
-}
 
 /// What a restore does about the access to the cluster.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Logins {
     /// The users of the backup are restored.
     pub with_users: bool,
-    /// The restore is refused if the backup's cluster restricted its clients and this one does not.
-    pub refuses_opening: bool,
+    /// Data that needed a login may go into a cluster that needs none.
+    pub allows_anonymous: bool,
 }
 
 /// Gives the backup that the cluster now holds. Where none is named, that is the one which the cluster has begun with.
@@ -54,7 +45,7 @@ pub async fn restore(
 ) -> Result<Listed, Error> {
     let logins = Logins {
         with_users,
-        refuses_opening: false,
+        allows_anonymous: false,
     };
     restore_as(cluster, store, choice, Goal::Backup, logins, progress).await
 }
@@ -69,8 +60,7 @@ pub async fn restore_as(
     progress: &dyn Progress,
 ) -> Result<Listed, Error> {
     let status = cluster.get_status().await?;
-    let is_open = !users::is_access_restricted(&status);
-    let begun = status.restore;
+    let begun = status.restore.clone();
     let choice = match begun.as_ref().filter(|_| choice.backup.is_none()) {
         Some(begun) => &Choice {
             backup: Some(begun.backup_id.clone()),
@@ -84,34 +74,22 @@ pub async fn restore_as(
             done.message
         ));
     }
-    let mut backup = choose_to_restore(store, choice, progress).await?;
-    let mut recovery = None;
-    if let Goal::At(target) = goal {
-        // The archive may have grown since the restore began.
-        let target = match begun
-            .as_ref()
-            .filter(|begun| begun.until > 0 && target == Target::Latest)
-        {
-            Some(begun) => Target::At(Moment::Timestamp(begun.until)),
-            None => target,
-        };
-        let cluster_id = backup.head().map_or(&backup.cluster_id, |head| &head.cluster_id);
-        let planned = Recovery::plan(store, cluster_id, choice.backup.as_deref(), target, progress).await?;
-        let (id, until) = (&planned.backup.id, planned.until);
+    let was_done = begun.as_ref().is_some_and(|begun| begun.state() == State::Done);
+    let goal = begun.as_ref().map_or(goal, |begun| goal_after(begun, goal));
+    let plan = Plan::new(store, choice, goal, progress).await?;
+    if !logins.allows_anonymous {
+        plan.check_target(store, &status)?;
+    }
+    let databases = decode_schema(plan.schema(store)?)?;
+    let Plan { backup, recovery } = plan;
+    if let Some(recovery) = &recovery {
         progress.remark(&format!(
-            "restoring the backup {id} and the changes up to timestamp {until}"
+            "restoring the backup {} and the changes up to timestamp {}",
+            backup.id, recovery.until
         ));
-        backup = recovery.insert(planned).backup.clone();
     }
     let manifest = backup.manifest(store)?;
     manifest.remarks.iter().for_each(|remark| progress.remark(remark));
-    if logins.refuses_opening && is_open && manifest.head.is_access_restricted {
-        return Err(Error::Usage(format!(
-            "the cluster of the backup {} required a login, but this one would give every client all rights: set spec.access \
-             to {{}} to require a login, or spec.access.anonymous to Admin to open the data",
-            backup.id
-        )));
-    }
     if logins.with_users {
         users::check_restore(cluster, manifest).await?;
     }
@@ -149,7 +127,24 @@ pub async fn restore_as(
             "a constraint is not in force, since the data break it: {broken}"
         ));
     }
+    if goal != Goal::Follower && !was_done {
+        remark_on_jobs(DEFAULT_DATABASE, &databases.default_rules, progress);
+        for database in databases.databases.values().filter(|database| !database.is_hidden) {
+            remark_on_jobs(&database.name, &database.rules, progress);
+        }
+    }
     Ok(backup)
+}
+
+/// Returns the goal of a repeated command. A restore keeps the target that it has begun with, although the store may have grown.
+fn goal_after(begun: &RestoreStatus, goal: Goal) -> Goal {
+    match goal {
+        Goal::Newest | Goal::At(Target::Latest) if begun.until > 0 => {
+            Goal::At(Target::At(Moment::Timestamp(begun.until)))
+        }
+        Goal::Newest => Goal::Backup,
+        Goal::Backup | Goal::Follower | Goal::At(_) => goal,
+    }
 }
 
 /// Empty partitions are split in a moment, whereas a split after the restore would copy all data again.
@@ -194,7 +189,7 @@ async fn begin(
             .into(),
         level: head.level,
     };
-    if goal == Goal::Backup {
+    if goal != Goal::Follower && recovery.is_none() {
         return Ok(BackupCalls(cluster.clone())
             .begin_restore(restore)
             .await?

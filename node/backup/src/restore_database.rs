@@ -7,15 +7,15 @@
 use kotoba_graph::change::{Batch, RawChange};
 use kotoba_graph::key::{self, DatabaseId};
 use kotoba_proto::KotobaCluster;
-use kotoba_proto::cluster::DatabaseCalls;
+use kotoba_proto::cluster::{DatabaseCalls, RestoreSource};
 use kotoba_proto::v1::BeginDatabaseRestoreRequest;
 use kotoba_state::kv::LivePair;
 
-use crate::archive::Recovery;
-use crate::databases::{decode_schema, number_of};
-use crate::listing::choose_to_restore;
+use crate::archive::{Recovery, last_moment_of_database};
+use crate::databases::{decode_schema, number_of, remark_on_jobs};
+use crate::plan::Plan;
 use crate::verify::blocks_of;
-use crate::{Choice, Error, Listed, Progress, Store, Target, blocking};
+use crate::{Choice, Error, Goal, Listed, Progress, Store, Target, blocking, choose};
 
 /// An object has fewer blocks.
 const POSITIONS_OF_AN_OBJECT: u64 = 1 << 24;
@@ -25,8 +25,16 @@ pub struct DatabaseChoice {
     /// The name in the backup.
     pub saved_name: String,
     pub new_name: String,
-    /// The archived changes up to here are applied too.
-    pub target: Option<Target>,
+    /// For the newest state, a dropped database is restored as it was just before its drop.
+    pub goal: Goal,
+    /// Data that needed a login may go into a cluster that needs none.
+    pub allows_anonymous: bool,
+}
+
+impl DatabaseChoice {
+    fn wants_newest_state(&self) -> bool {
+        matches!(self.goal, Goal::Newest | Goal::At(Target::Latest))
+    }
 }
 
 struct Sender<'a> {
@@ -48,41 +56,36 @@ pub async fn restore_database(
     database: &DatabaseChoice,
     progress: &dyn Progress,
 ) -> Result<Listed, Error> {
-    let mut backup = choose_to_restore(store, choice, progress).await?;
-    let mut recovery = None;
-    if let Some(target) = database.target {
-        let cluster_id = backup.head().map_or(&backup.cluster_id, |head| &head.cluster_id);
-        let planned = Recovery::plan(store, cluster_id, choice.backup.as_deref(), target, progress).await?;
-        backup = recovery.insert(planned).backup.clone();
+    let calls = DatabaseCalls(cluster.clone());
+    let mut plan = plan(store, choice, database, progress).await?;
+    if !database.allows_anonymous {
+        plan.check_target(store, &cluster.get_status().await?)?;
     }
+    let (mut saved, mut request) = beginning(store, &plan, database)?;
+    request.accepts_other_source = database.wants_newest_state();
+    let mut begun = calls.begin_restore(request.clone()).await?;
+    if !begun.other_source.is_empty() {
+        // A restore keeps the target that it has begun with. The cluster refuses the second request if that is another restore.
+        let is_own = |source: &RestoreSource| {
+            source.database == database.saved_name && choice.backup.as_ref().is_none_or(|id| *id == source.backup_id)
+        };
+        if let Some(source) = RestoreSource::parse(&begun.other_source).filter(is_own) {
+            let choice = Choice {
+                backup: Some(source.backup_id),
+                cluster_id: choice.cluster_id.clone(),
+            };
+            let backup = choose(store, &choice, progress).await?;
+            plan = Plan::until(store, backup, source.timestamp, progress).await?;
+        }
+        (saved, request) = beginning(store, &plan, database)?;
+        begun = calls.begin_restore(request.clone()).await?;
+    }
+    let Plan { backup, recovery } = plan;
     let manifest = backup.manifest(store)?;
     manifest.remarks.iter().for_each(|remark| progress.remark(remark));
-    let (head, name) = (&manifest.head, &database.saved_name);
-    let (until, schema, next_sequence) = match &recovery {
-        Some(recovery) => (recovery.until, &recovery.schema, recovery.next_sequence),
-        None => (head.snapshot, &head.schema, head.next_sequence),
-    };
-    let place = format!("in the backup {} at timestamp {until}", head.id);
-    if let Some(only) = head.database.as_ref().filter(|only| *only != name) {
-        return Err(Error::Refused(format!(
-            "the backup {} holds only the database {only}",
-            head.id
-        )));
-    }
-    let all = decode_schema(schema)?;
-    let saved = number_of(&all, name, &place)?;
-
-    let calls = DatabaseCalls(cluster.clone());
-    let source = format!("the database {name} {place}");
-    progress.remark(&format!("restoring {source}"));
-    let request = BeginDatabaseRestoreRequest {
-        name: database.new_name.clone(),
-        source,
-        rules: all.rules_of(saved).unwrap_or_default().to_vec().into(),
-        next_sequence,
-        level: head.level,
-    };
-    let begun = calls.begin_restore(request).await?;
+    let head = &manifest.head;
+    let until = recovery.as_ref().map_or(head.snapshot, |recovery| recovery.until);
+    progress.remark(&format!("restoring {}", request.source));
     if begun.position > 0 {
         progress.remark("resuming a restore that has begun before");
     }
@@ -90,7 +93,7 @@ pub async fn restore_database(
         calls,
         store,
         progress,
-        saved: DatabaseId(saved),
+        saved,
         number: begun.number,
         position: begun.position,
         bytes: 0,
@@ -109,13 +112,72 @@ pub async fn restore_database(
     let readers = finished.await?;
     if database.new_name != database.saved_name && !readers.is_empty() {
         progress.remark(&format!(
-            "these roles can read {}: {}; the denials for {} do not apply to it",
+            "these roles can read {}: {}",
             database.new_name,
-            readers.join(", "),
-            database.saved_name
+            readers.join(", ")
         ));
     }
+    remark_on_jobs(&database.new_name, &request.rules, progress);
     Ok(backup)
+}
+
+/// Goes back to the last moment of the database if it is missing from the newest state.
+async fn plan(
+    store: &Store,
+    choice: &Choice,
+    database: &DatabaseChoice,
+    progress: &dyn Progress,
+) -> Result<Plan, Error> {
+    let plan = Plan::new(store, choice, database.goal, progress).await?;
+    let head = &plan.backup.manifest(store)?.head;
+    let name = &database.saved_name;
+    if let Some(only) = head.database.as_ref().filter(|only| *only != name) {
+        return Err(Error::Refused(format!(
+            "the backup {} holds only the database {only}",
+            head.id
+        )));
+    }
+    if !database.wants_newest_state() || decode_schema(plan.schema(store)?)?.number_of(name).is_some() {
+        return Ok(plan);
+    }
+    let found = last_moment_of_database(store, &head.cluster_id, choice.backup.as_deref(), name, progress).await?;
+    let Some((backup, until)) = found else {
+        return Ok(plan);
+    };
+    progress.remark(&format!(
+        "the database {name} was dropped, so the last state that the store has of it is restored"
+    ));
+    Plan::until(store, backup, until, progress).await
+}
+
+/// Returns the number of the database in the backup, and the request that begins its restore.
+fn beginning(
+    store: &Store,
+    plan: &Plan,
+    database: &DatabaseChoice,
+) -> Result<(DatabaseId, BeginDatabaseRestoreRequest), Error> {
+    let head = &plan.backup.manifest(store)?.head;
+    let (timestamp, next_sequence) = match &plan.recovery {
+        Some(recovery) => (recovery.until, recovery.next_sequence),
+        None => (head.snapshot, head.next_sequence),
+    };
+    let all = decode_schema(plan.schema(store)?)?;
+    let place = format!("in the backup {} at timestamp {timestamp}", head.id);
+    let saved = number_of(&all, &database.saved_name, &place)?;
+    let source = RestoreSource {
+        database: database.saved_name.clone(),
+        backup_id: head.id.clone(),
+        timestamp,
+    };
+    let request = BeginDatabaseRestoreRequest {
+        name: database.new_name.clone(),
+        source: source.to_string(),
+        rules: all.rules_of(saved).unwrap_or_default().to_vec().into(),
+        next_sequence,
+        level: head.level,
+        accepts_other_source: false,
+    };
+    Ok((DatabaseId(saved), request))
 }
 
 impl Sender<'_> {

@@ -73,7 +73,7 @@ fn head(cluster_id: &str, days_ago: i64) -> Head {
     Head {
         level: 1,
         change_stream: None,
-        is_access_restricted: false,
+        is_access_restricted: Some(false),
         database: None,
         id: Head::new_id(jiff::Timestamp::from_millisecond(time_ms).unwrap()),
         cluster_id: cluster_id.to_owned(),
@@ -271,6 +271,34 @@ async fn the_latest_backup_of_a_cluster_is_not_restored_if_a_descendant_has_a_ne
     assert!(!refusal.contains("unrelated"), "{refusal}");
     assert_eq!(chosen(Some(&first), "first").await, Ok(first));
     assert_eq!(chosen(None, "third").await, Ok(newest));
+}
+
+#[tokio::test]
+async fn a_backup_that_does_not_say_whether_it_needed_a_login_counts_as_protected() {
+    let open_cluster = kotoba_proto::v1::GetStatusResponse::default();
+    for (level, tag, is_access_restricted, is_accepted) in [
+        (2, "", None, false),
+        (2, "", Some(false), true),
+        (3, "", None, true),
+        (4, manifest::RESCUE_TAG, None, false),
+    ] {
+        let (_folder, store) = store();
+        let head = Head {
+            level,
+            tag: tag.to_owned(),
+            is_access_restricted,
+            ..head("c", 0)
+        };
+        made(&store, head).await;
+        let plan = plan::Plan::new(&store, &Choice::default(), Goal::Newest, &())
+            .await
+            .unwrap();
+        assert_eq!(
+            plan.check_target(&store, &open_cluster).is_ok(),
+            is_accepted,
+            "{level} {tag}"
+        );
+    }
 }
 
 #[tokio::test]

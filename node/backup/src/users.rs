@@ -100,9 +100,3 @@ pub async fn restore(
     }
     Ok(())
 }
-
-/// Returns whether a client without a login lacks some rights. A release without users restricts nothing.
-pub fn is_access_restricted(status: &v1::GetStatusResponse) -> bool {
-    let security = status.security.as_ref();
-    security.is_some_and(|security| security.anonymous() != v1::Role::Admin)
-}

@@ -48,6 +48,9 @@ pub struct RunArgs {
     source: String,
     #[command(flatten)]
     login: SourceLogin,
+    /// Copy the changes of a source that requires a login into a follower that gives every client all rights
+    #[arg(long)]
+    allow_anonymous: bool,
     /// For the operator's pods: the error goes into this file, too
     #[arg(long, value_name = "FILE", hide = true)]
     report: Option<PathBuf>,
@@ -66,6 +69,9 @@ pub struct PromoteArgs {
     source: Option<String>,
     #[command(flatten)]
     login: SourceLogin,
+    /// Copy the changes of a source that requires a login into a follower that gives every client all rights
+    #[arg(long)]
+    allow_anonymous: bool,
     /// Promote without the source; its changes that the follower lacks are lost
     #[arg(long)]
     failover: bool,
@@ -128,7 +134,8 @@ pub(super) async fn run(
         FollowCommand::Run(args) => {
             let shown = Shown::endless(args.report.is_some());
             let followed = async {
-                backup::follow(&args.login.connect(&args.source, client)?, &follower, &shown).await?;
+                let source = args.login.connect(&args.source, client)?;
+                backup::follow(&source, &follower, args.allow_anonymous, &shown).await?;
                 shown.remark("the follower was promoted, so there is nothing more to apply");
                 Ok(status_record(&backup::follow_status(&follower).await?))
             };
@@ -145,7 +152,7 @@ async fn promote(args: &PromoteArgs, follower: &KotobaCluster, client: &ClientAr
     let promoted = match args.source.as_ref().filter(|_| !args.failover) {
         Some(source) => {
             let source = args.login.connect(source, client)?;
-            backup::switch_over(&source, follower, &shown)
+            backup::switch_over(&source, follower, args.allow_anonymous, &shown)
                 .await
                 .map_err(resumable)?
         }

@@ -15,6 +15,8 @@ use kotoba_state::kv::PartitionMachine;
 use kotoba_state::machine::StateMachine;
 use kotoba_state::meta::MetaMachine;
 
+use crate::config::{AnonymousRole, Settings};
+use crate::local::login::generate_certificates;
 use crate::member::identity::{Assignment, Identity};
 use crate::{ClusterConfig, KotobaCluster};
 
@@ -33,14 +35,21 @@ impl Host for ThisProgram {
     }
 
     fn start_cluster<'a>(&self, directory: &'a Path, options: Options) -> LocalBoxFuture<'a, Result<Started, String>> {
-        let config = ClusterConfig {
-            replication_factor: 1,
-            partition_count: PARTITIONS_OF_A_DRILL,
-            data_dir: Some(directory.to_owned()),
-            options,
-            ..ClusterConfig::default()
-        };
         Box::pin(async move {
+            // Other accounts of this machine can reach the ports, but only this process has a certificate.
+            let mut settings = Settings {
+                tls: generate_certificates(directory, None).map_err(|error| format!("{error:#}"))?,
+                ..Settings::default()
+            };
+            settings.access.anonymous = Some(AnonymousRole::None);
+            let config = ClusterConfig {
+                replication_factor: 1,
+                partition_count: PARTITIONS_OF_A_DRILL,
+                data_dir: Some(directory.to_owned()),
+                options,
+                settings,
+                ..ClusterConfig::default()
+            };
             let started = KotobaCluster::new("drill", config)
                 .start(([127, 0, 0, 1], 0).into())
                 .await;

@@ -201,7 +201,10 @@ async fn archive_until_now(source: &Cluster, build: &Path, store: &str) {
 
 async fn assert_restores(store: &str, graph: Graph, target: &str, batches: u64) -> Cluster {
     let restored = Cluster::of(&this_build()).await;
-    restored.ask(&this_build(), &["restore", store, "--to", target]).await;
+    // The backups of the third release do not record that their cluster was open.
+    restored
+        .ask(&this_build(), &["restore", store, "--to", target, "--allow-anonymous"])
+        .await;
     graph.assert_batches(&restored, batches).await;
     restored
 }

@@ -187,7 +187,12 @@ fn read_into_a_new_cluster(release: &str, command: &str, source: &str) {
             login: None,
         };
         let path = data.join(source);
-        session.command(&[command, path.to_str().unwrap()]).unwrap();
+        let mut arguments = vec![command, path.to_str().unwrap()];
+        if command == "restore" {
+            assert!(session.command(&arguments).is_err(), "protected data were opened");
+            arguments.push("--allow-anonymous");
+        }
+        session.command(&arguments).unwrap();
         session.answers_as_recorded(&data, source);
         session.command(&["index", "check"]).unwrap();
     });

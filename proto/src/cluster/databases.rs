@@ -1,5 +1,7 @@
 //! The calls about databases. Each may be repeated, so each is sent again until the deadline.
 
+use std::fmt;
+
 use bytes::Bytes;
 use tonic::{Request, Response, Status};
 
@@ -68,5 +70,37 @@ impl DatabaseCalls {
     ) -> Result<T, ClusterError> {
         let send = |connection, request| send(DatabaseServiceClient::new(connection), request);
         self.0.call_alone(None, message, send).await
+    }
+}
+
+/// What a database is restored from. Its text is the `source` of a [`BeginDatabaseRestoreRequest`], which the catalogue stores.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RestoreSource {
+    /// The name of the database in the backup.
+    pub database: String,
+    pub backup_id: String,
+    /// The snapshot of the backup, or the last timestamp whose archived changes are applied.
+    pub timestamp: u64,
+}
+
+impl RestoreSource {
+    pub fn parse(text: &str) -> Option<Self> {
+        let (database, rest) = text.strip_prefix("the database ")?.rsplit_once(" in the backup ")?;
+        let (backup_id, timestamp) = rest.split_once(" at timestamp ")?;
+        Some(RestoreSource {
+            database: database.to_owned(),
+            backup_id: backup_id.to_owned(),
+            timestamp: timestamp.parse().ok()?,
+        })
+    }
+}
+
+impl fmt::Display for RestoreSource {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            formatter,
+            "the database {} in the backup {} at timestamp {}",
+            self.database, self.backup_id, self.timestamp
+        )
     }
 }

@@ -28,7 +28,7 @@ pub use addresses::endpoint;
 pub(crate) use addresses::{CONNECT_TIMEOUT, endpoint_behind_scheme, host_and_port};
 pub use backup::BackupCalls;
 pub use changes::ChangeCalls;
-pub use databases::DatabaseCalls;
+pub use databases::{DatabaseCalls, RestoreSource};
 pub use events::{AFTER_POSITION_KEY, Events};
 pub use issuers::IssuerCalls;
 pub use records::Records;

@@ -9,11 +9,11 @@ use std::collections::BTreeMap;
 use futures::{StreamExt, TryStreamExt, stream};
 use kotoba_graph::change::time_text;
 
-use self::object::Name;
-pub(crate) use self::recovery::Recovery;
+use self::object::{Name, RESTRICTED};
 pub use self::recovery::Target;
+pub(crate) use self::recovery::{Recovery, last_moment_of_database};
 pub use self::write::{ArchiveOptions, archive};
-use crate::{Error, Head, Listed, Progress, Store, list};
+use crate::{Error, Head, Listed, Manifest, Progress, Store, list};
 
 const DELETIONS_AT_ONCE: usize = 8;
 
@@ -21,6 +21,8 @@ const DELETIONS_AT_ONCE: usize = 8;
 pub(crate) struct Archive {
     cluster_id: String,
     names: Vec<Name>,
+    /// The archiver has seen that the cluster required a login.
+    is_access_restricted: bool,
 }
 
 impl Archive {
@@ -33,7 +35,24 @@ impl Archive {
         let mut names = Vec::from_iter(names);
         names.sort();
         let cluster_id = cluster_id.to_owned();
-        Ok(Archive { cluster_id, names })
+        let is_access_restricted = objects
+            .iter()
+            .any(|object| object.location.filename() == Some(RESTRICTED));
+        Ok(Archive {
+            cluster_id,
+            names,
+            is_access_restricted,
+        })
+    }
+
+    /// Returns whether the archive may hold commits that a backup lacks, even if a gap lies before them.
+    pub fn goes_beyond(&self, backup: &Manifest) -> bool {
+        let head = &backup.head;
+        if head.is_rescue() {
+            self.names.iter().any(|name| name.through > backup.covered_until())
+        } else {
+            !self.chain(head).is_empty() || self.gap_after(head).is_some()
+        }
     }
 
     fn of_stream(&self, stream: Option<u64>) -> impl Iterator<Item = &Name> {
@@ -84,6 +103,7 @@ impl Archive {
             .iter()
             .filter(|backup| backup.is_whole())
             .filter_map(Listed::head)
+            .filter(|head| !head.is_rescue())
         {
             let from_ms = head.time_ms as u64;
             let until_ms = self.chain(head).last().map_or(from_ms, |last| last.time_ms);

@@ -12,6 +12,8 @@ use crate::{Error, Store, blocking};
 
 const MAGIC: &[u8; 4] = b"KTC1";
 const SUFFIX: &str = ".kc";
+/// An object of this name says that the cluster required a login while it was archived.
+pub(super) const RESTRICTED: &str = "access-is-restricted";
 const ZSTD_LEVEL: i32 = 1;
 /// An object ends after 16 MiB, unless one transaction is larger.
 const MAX_BYTES: u64 = 4 << 30;

@@ -8,9 +8,9 @@ use kotoba_proto::KotobaCluster;
 
 use super::Archive;
 use super::object::{self, Name};
-use crate::databases::last_schema;
+use crate::databases::{decode_schema, last_schema};
 use crate::transfer::apply_batch;
-use crate::{Error, Head, Listed, Progress, Store, list};
+use crate::{Error, Head, Listed, Progress, State, Store, list};
 
 /// The changes of an object are applied in transactions of about this size.
 const BATCH_BYTES: usize = 1 << 20;
@@ -33,6 +33,8 @@ pub(crate) struct Recovery {
     pub last_timestamp: u64,
     pub next_sequence: u64,
     pub objects: Vec<Name>,
+    /// The archive or some backup of the cluster says that it required a login.
+    pub is_access_restricted: bool,
 }
 
 /// What the objects after one backup have shown.
@@ -90,7 +92,9 @@ impl Recovery {
                 Target::At(Moment::Timestamp(at)) => head.snapshot <= at,
                 Target::At(Moment::Time(time_ms)) => head.time_ms as u64 <= time_ms,
             };
-            if !is_early_enough || backup_id.is_some_and(|id| id != backup.id) {
+            // The archive continues no rescue.
+            let is_wanted = backup_id.map_or(!head.is_rescue(), |id| id == backup.id);
+            if !is_early_enough || !is_wanted {
                 continue;
             }
             if head.change_stream.is_none() {
@@ -116,7 +120,10 @@ impl Recovery {
             }
             let passed = seen.schemas.iter().filter(|(since, _)| *since <= until);
             let schema = last_schema(&head.schema, passed.map(|(_, schema)| schema.as_slice()))?;
+            let mut heads = backups.iter().filter_map(Listed::head);
             return Ok(Recovery {
+                is_access_restricted: archive.is_access_restricted
+                    || heads.any(|head| head.is_access_restricted == Some(true)),
                 backup: backup.clone(),
                 until,
                 schema,
@@ -158,6 +165,57 @@ impl Recovery {
         }
         Ok(())
     }
+}
+
+/// Returns the last timestamp at which the store holds a database, with the backup that leads there.
+///
+/// With `backup_id`, only that backup and the changes after it are searched.
+pub(crate) async fn last_moment_of_database(
+    store: &Store,
+    cluster_id: &str,
+    backup_id: Option<&str>,
+    name: &str,
+    progress: &dyn Progress,
+) -> Result<Option<(Listed, u64)>, Error> {
+    let archive = Archive::list(store, cluster_id).await?;
+    let mut backups = list(store, Some(cluster_id)).await?;
+    backups.retain(|backup| match backup_id {
+        Some(id) => backup.id == id,
+        None => !matches!(backup.state, State::Unfinished(_)) && !backup.is_partial(),
+    });
+    let is_listed_in = |schema: &[u8]| decode_schema(schema).map(|all| all.number_of(name).is_some());
+    let mut searched_from = u64::MAX;
+    for backup in backups.iter().rev() {
+        let head = &backup.manifest(store)?.head;
+        let mut chain = archive.chain(head);
+        chain.retain(|object| object.from < searched_from);
+        let mut exists = is_listed_in(&head.schema)?;
+        let mut before_drop = None;
+        for (since, schema) in Seen::read(store, head, &chain, progress).await?.schemas {
+            let existed = std::mem::replace(&mut exists, is_listed_in(&schema)?);
+            if existed && !exists {
+                before_drop = Some(since.saturating_sub(1).max(head.snapshot));
+            }
+        }
+        if exists {
+            if let Some(gap) = archive.gap_after(head) {
+                return Err(Error::Usage(format!(
+                    "the last state of the database {name} cannot be restored, because {gap}. Name a time before the gap \
+                     with --to, or restore only the backup with --backup {}",
+                    backup.id
+                )));
+            }
+            let end = chain.last().map_or(head.snapshot, |last| last.through);
+            return Ok(Some((backup.clone(), end)));
+        }
+        if let Some(until) = before_drop {
+            return Ok(Some((backup.clone(), until)));
+        }
+        if !head.is_rescue() {
+            searched_from = head.snapshot;
+        }
+    }
+    Ok(None)
 }
 
 /// Returns the beginning of a chain that reaches the target, if it does.

@@ -9,9 +9,9 @@ use kotoba_proto::{ClusterError, KotobaCluster};
 use tokio::time::{Instant, sleep_until};
 
 use super::Archive;
-use super::object::Contents;
+use super::object::{self, Contents, RESTRICTED};
 use crate::stream::{Stream, persistently};
-use crate::{Error, Listed, Progress, Store, blocking, list};
+use crate::{Error, Listed, Progress, Store, access, blocking, list};
 
 const ASK_EVERY: Duration = Duration::from_secs(1);
 const OBJECT_BYTES: usize = 16 << 20;
@@ -33,6 +33,7 @@ struct Archiver<'a> {
     /// The schema at the end of the last object.
     schema: Vec<u8>,
     reported: Option<Instant>,
+    has_noted_restriction: bool,
 }
 
 /// Runs until it is dropped, or until a failure that waiting cannot mend.
@@ -51,6 +52,7 @@ pub async fn archive(
             progress,
             schema: Vec::new(),
             reported: None,
+            has_noted_restriction: false,
         };
         match archiver.run().await {
             Err(Error::ChangesGone(_)) => progress.remark("the cluster no longer has the next changes of the archive"),
@@ -80,6 +82,7 @@ async fn stream_of(cluster: &KotobaCluster) -> Result<Stream, Error> {
 impl Archiver<'_> {
     async fn run(&mut self) -> Result<Infallible, Error> {
         let mut contents = Contents::new(self.first_batch().await?);
+        self.note_restriction().await;
         let (mut began, mut asked) = (Instant::now(), Instant::now());
         loop {
             let (after, is_current) = (contents.batch.through, contents.batch.is_current);
@@ -176,7 +179,21 @@ impl Archiver<'_> {
             && self.stream.calls.note_archived(batch.stream, batch.time_ms).await.is_ok()
         {
             self.reported = Some(Instant::now());
+            self.note_restriction().await;
         }
         Ok(())
+    }
+
+    /// Records that the cluster requires a login, which its last backup may not say yet. The next call repeats a failed attempt.
+    async fn note_restriction(&mut self) {
+        if self.has_noted_restriction {
+            return;
+        }
+        let status = self.stream.calls.0.get_status().await;
+        if status.is_ok_and(|status| access::is_restricted(&status)) {
+            let path = object::folder(&self.stream.cluster_id).join(RESTRICTED);
+            let text = b"The cluster of these changes required a login.\n".to_vec();
+            self.has_noted_restriction = self.store.put(&path, text).await.is_ok();
+        }
     }
 }

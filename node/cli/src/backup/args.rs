@@ -144,7 +144,8 @@ pub struct PruneArgs {
 /// Restore a backup into a new cluster of any size, or one of its databases into a running cluster
 #[derive(Debug, Args)]
 #[command(after_help = "\
-The cluster refuses clients until its data matches the backup's digest and its indexes are built. If a restore is
+Without --backup and --to, the newest state is restored: the newest backup, and all archived changes after it. The
+cluster refuses clients until its data matches the backup's digest and its indexes are built. If a restore is
 interrupted, run the same command again to resume it. See docs/backups.md.
 
 Examples:
@@ -161,7 +162,8 @@ pub struct RestoreArgs {
     /// Also restore the users of the backup, except those that exist; this needs the role admin
     #[arg(long)]
     pub with_users: bool,
-    /// Also apply the archived changes up to this time or timestamp, or all of them with `latest`
+    /// Apply the archived changes up to this time or timestamp, or all of them with `latest`; without this option,
+    /// all are applied unless --backup names a backup
     #[arg(long, value_name = "TIME")]
     to: Option<Target>,
     /// Make the cluster a follower, which takes no writes; `kotoba follow run` then keeps it up to date
@@ -170,9 +172,9 @@ pub struct RestoreArgs {
     /// With --database: the name of the restored database, which must not exist [default: its name in the backup]
     #[arg(long = "as", value_name = "NAME")]
     new_name: Option<String>,
-    /// For the operator's jobs: refuse to restore a cluster that required a login into one that does not
-    #[arg(long, env = "KOTOBA_REFUSE_OPENING", hide = true)]
-    pub refuse_opening: bool,
+    /// Restore data that needed a login into a cluster that gives every client all rights
+    #[arg(long)]
+    pub allow_anonymous: bool,
 }
 
 impl RestoreArgs {
@@ -188,7 +190,8 @@ impl RestoreArgs {
             Some(name) => Ok(Some(DatabaseChoice {
                 saved_name: name.to_owned(),
                 new_name: normal_name(self.new_name.as_deref().unwrap_or(name)),
-                target: self.to,
+                goal: self.goal(),
+                allows_anonymous: self.allow_anonymous,
             })),
         }
     }
@@ -197,6 +200,7 @@ impl RestoreArgs {
         match self.to {
             Some(target) => Goal::At(target),
             None if self.follower => Goal::Follower,
+            None if self.choice.backup == LATEST => Goal::Newest,
             None => Goal::Backup,
         }
     }

@@ -31,7 +31,7 @@ pub trait Host {
         directories: &'a [PathBuf],
         scratch: &'a Path,
     ) -> LocalBoxFuture<'a, Result<Disks, String>>;
-    /// Starts a cluster of one member in this process, and gives what stops it.
+    /// Starts a cluster of one member in this process, and gives what stops it. Only the returned client has rights there.
     fn start_cluster<'a>(&self, directory: &'a Path, options: Options) -> LocalBoxFuture<'a, Result<Started, String>>;
 }
 
@@ -133,19 +133,12 @@ pub(super) async fn run_restore(
             args.goal(),
             Logins {
                 with_users: args.with_users,
-                refuses_opening: args.refuse_opening,
+                allows_anonymous: args.allow_anonymous,
             },
             &shown,
         )
         .await
         .map_err(resumable)?;
-        if restored.manifest(&store)?.head.is_access_restricted
-            && !backup::is_access_restricted(&cluster.get_status().await?)
-        {
-            shown.remark(
-                "the cluster of this backup required a login, but this one gives every client all rights: see docs/security.md",
-            );
-        }
         if restored.manifest(&store)?.users.is_some() && !args.with_users && !args.follower {
             shown.remark(
                 "the users of the backup were not restored; run the command again with --with-users to add them",

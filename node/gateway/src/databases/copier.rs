@@ -242,13 +242,19 @@ impl Gateway {
             None if origin.number == self.database().0 => &self.name,
             None => return self.drop_numbered_database(number).await,
         };
-        let denials = copied_denials(&catalogue, source, &target.name);
-        if !denials.is_empty() {
-            self.propose(Command::ChangeAccess(AccessChange::All(denials))).await?;
-        }
+        self.copy_denials(source, &target.name).await?;
         self.finish_database_restore(number, end).await?;
         info!(name = &*target.name, source, "a database is copied");
         Ok(())
+    }
+
+    /// Denies in one database what is denied in another. The source need not exist, because its denials outlast it.
+    pub async fn copy_denials(&self, source: &str, target: &str) -> Result<(), Failure> {
+        let denials = copied_denials(&*self.refresh_catalogue().await?, source, target);
+        if denials.is_empty() {
+            return Ok(());
+        }
+        self.propose(Command::ChangeAccess(AccessChange::All(denials))).await
     }
 }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use futures::TryStreamExt;
 use kotoba_gateway::{DatabaseRestore, Gateway};
 use kotoba_proto::calls::DATABASE_KEY;
+use kotoba_proto::cluster::RestoreSource;
 use kotoba_proto::error::status;
 use kotoba_proto::v1::database_service_server::DatabaseService;
 use kotoba_proto::v1::error_detail::Kind;
@@ -19,6 +20,7 @@ use tonic::{Request, Response, Status, Streaming};
 
 use super::admitted::client_of;
 use super::authorized::{caller_of, refusal_status};
+use super::backup::newest_catalogue;
 use super::changes::status_of;
 use super::client::{Answer, ClientEndpoint};
 use crate::access::roles_that_read;
@@ -73,6 +75,19 @@ impl DatabaseService for ClientEndpoint {
         let (_, extensions, request) = request.into_parts();
         let (caller, call) = caller_of(&extensions)?.clone();
         let name = normal_database_name(&request.name);
+        if request.accepts_other_source {
+            let catalogue = newest_catalogue(&*self.member()?).await?;
+            let begun = catalogue
+                .databases
+                .named(&name)
+                .and_then(|(_, row)| row.restore.clone());
+            if let Some(other_source) = begun.filter(|begun| *begun != request.source) {
+                return Ok(Response::new(BeginDatabaseRestoreResponse {
+                    other_source,
+                    ..BeginDatabaseRestoreResponse::default()
+                }));
+            }
+        }
         let source = &request.source[..request.source.floor_char_boundary(MAX_LOGGED_SOURCE_BYTES)];
         let detail = format!("a restore from {source} is requested");
         caller.about(&name).audit_change(call.path, &detail);
@@ -88,7 +103,11 @@ impl DatabaseService for ClientEndpoint {
             .begin_database_restore(restore)
             .await
             .map_err(status_of)?;
-        Ok(Response::new(BeginDatabaseRestoreResponse { number, position }))
+        Ok(Response::new(BeginDatabaseRestoreResponse {
+            number,
+            position,
+            other_source: String::new(),
+        }))
     }
 
     async fn restore_records(
@@ -111,7 +130,18 @@ impl DatabaseService for ClientEndpoint {
         request: Request<FinishDatabaseRestoreRequest>,
     ) -> Answer<FinishDatabaseRestoreResponse> {
         let (_, extensions, FinishDatabaseRestoreRequest { number, position }) = request.into_parts();
-        self.gateway()?
+        let gateway = self.gateway()?;
+        let catalogue = newest_catalogue(&*self.member()?).await?;
+        if let Some(row) = catalogue.databases.get(number)
+            && let Some(source) = row.restore.as_deref().and_then(RestoreSource::parse)
+            && source.database != row.name
+        {
+            gateway
+                .copy_denials(&source.database, &row.name)
+                .await
+                .map_err(status_of)?;
+        }
+        gateway
             .finish_database_restore(number, position)
             .await
             .map_err(status_of)?;

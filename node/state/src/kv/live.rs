@@ -35,6 +35,8 @@ pub struct LivePage {
     pub blocked: Vec<MetIntent>,
     /// Where the next page starts; `None` where the range is done.
     pub resume: Option<Key>,
+    /// The newest commit among the keys that the page has passed, including those that are deleted.
+    pub newest_commit: Timestamp,
 }
 
 impl<'a> LivePair<'a> {
@@ -96,8 +98,9 @@ pub fn live_at(
         }
         bytes += key.len();
         match decide(found, snapshot, known) {
-            Decision::Value(None, _) => {}
+            Decision::Value(None, commit_ts) => page.newest_commit = page.newest_commit.max(commit_ts),
             Decision::Value(Some(value), commit_ts) => {
+                page.newest_commit = page.newest_commit.max(commit_ts);
                 bytes += value.len();
                 let (key, value) = (key.as_slice(), value.as_ref());
                 take(&LivePair { key, commit_ts, value }, &mut page.pairs)?;
@@ -105,6 +108,7 @@ pub fn live_at(
             Decision::Ask(intent) => page.blocked.push(MetIntent { key, intent }),
         }
     }
+    page.newest_commit = page.newest_commit.max(merged.skipped_since());
     Ok(page)
 }
 

@@ -113,6 +113,34 @@ fn a_restore_reaches_the_moment_before_a_mistaken_deletion() {
 }
 
 #[test]
+fn a_restore_applies_the_archive_unless_a_backup_is_named_and_keeps_its_target() {
+    run(async {
+        let source = recording(1).await;
+        let folder = tempfile::tempdir().unwrap();
+        let folder = folder.path();
+        execute(&source.client(), "CREATE (:Saved)", [0, 0]).await.unwrap();
+        let (backup, _) = done(command(&source, folder, "backup create store")).await;
+        let archiver = archiver(&source, folder);
+        archived(&source, folder, "CREATE (:Archived)").await;
+        let newest = Cluster::of(1).await;
+        done(command(&newest, folder, "restore store")).await;
+        let named = Cluster::of(1).await;
+        let line = format!("restore store --backup {}", backup["id"].as_str().unwrap());
+        done(command(&named, folder, &line)).await;
+
+        archived(&source, folder, "CREATE (:Later)").await;
+        kill(archiver);
+        for (restored, nodes) in [(&newest, "2"), (&named, "1")] {
+            done(command(restored, folder, "restore store")).await;
+            assert_eq!(
+                Bolt::connect(restored.bolt(1)).query("MATCH (n) RETURN count(n)"),
+                nodes
+            );
+        }
+    });
+}
+
+#[test]
 fn an_archive_keeps_the_authors_and_a_restore_and_a_follower_pass_over_them() {
     run(async {
         let (source, folder) = (recording(1).await, tempfile::tempdir().unwrap());
@@ -200,6 +228,11 @@ fn a_gap_or_a_damaged_object_is_refused_before_anything_is_loaded_and_an_archive
         for to in ["latest", &times[2]] {
             refused(restore(to), &["has a gap", &reachable]).await;
         }
+        refused(
+            command(&target, folder, "restore store"),
+            &["has a gap", &reachable, "with --to", "with --backup"],
+        )
+        .await;
         refused(
             command(&source, folder, "backup verify store"),
             &["is sound, but the archive has a gap"],

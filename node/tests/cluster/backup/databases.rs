@@ -150,6 +150,43 @@ fn a_database_that_was_dropped_by_mistake_is_recovered_while_another_takes_write
 }
 
 #[test]
+fn a_dropped_database_returns_as_it_was_before_its_drop_and_a_begun_restore_keeps_its_target() {
+    run(async {
+        let source = recording(1).await;
+        let folder = tempfile::tempdir().unwrap();
+        let folder = folder.path();
+        let bolt = &mut filled(&source).await;
+        done(command(&source, folder, "backup create store")).await;
+        let archiver = archiver(&source, folder);
+        let mut add_node = async || {
+            run_in(bolt, "shop", &["CREATE (:Added)"]);
+            archived(&source, folder, "CREATE ()").await;
+        };
+        add_node().await;
+
+        let object = files(&folder.join("store"), ".kb").remove(0);
+        let whole = std::fs::read(&object).unwrap();
+        std::fs::write(&object, vec![0; whole.len()]).unwrap();
+        let restore = |name: &str| command(&source, folder, &format!("restore store --database shop --as {name}"));
+        refused(restore("begun"), &["damaged"]).await;
+        std::fs::write(&object, whole).unwrap();
+        add_node().await;
+        done(restore("begun")).await;
+
+        run_in(bolt, "shop", &["CREATE (:Added)", "DROP DATABASE shop"]);
+        archived(&source, folder, "CREATE ()").await;
+        done(restore("dropped")).await;
+        // The newest backup no longer has the database.
+        done(command(&source, folder, "backup create store")).await;
+        done(restore("shop")).await;
+        kill(archiver);
+        for (name, added) in [("begun", "1"), ("dropped", "3"), ("shop", "3")] {
+            assert_eq!(query_in(bolt, name, "MATCH (n:Added) RETURN count(n)"), added, "{name}");
+        }
+    });
+}
+
+#[test]
 fn a_follower_creates_fills_and_drops_the_databases_of_its_source() {
     run(async {
         let source = recording(1).await;

@@ -5,13 +5,17 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use kotoba_harness::cluster::Cluster;
-use kotoba_harness::command::ended;
-use kotoba_harness::disks::state_file;
+use kotoba_harness::command::{ended, kill};
+use kotoba_harness::disks::{copy_crash_image, state_file};
 use kotoba_harness::simulation::simulate;
+use kotoba_harness::wait::run;
 use kotoba_harness::writer::Writer;
 use kotoba_state::ids::{GroupId, PartitionId};
 
-use super::{command, done, fill, graph, refused};
+use super::archive::{archived, archiver};
+use super::{command, done, fill, graph, lines, refused};
+use crate::changes::recording;
+use crate::changes::workload::execute;
 
 fn content(directory: &Path) -> BTreeMap<PathBuf, blake3::Hash> {
     let entries = fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path());
@@ -136,5 +140,53 @@ fn backups_across_a_doubling_and_from_the_disks_after_it_hold_the_whole_graph() 
         source.crash(1).await;
         done(command(&source, folder.path(), &from_disks(&source, &[1]))).await;
         assert_restored("b").await;
+    });
+}
+
+#[test]
+fn a_rescue_is_restored_only_if_the_store_has_no_later_data() {
+    run(async {
+        let source = recording(1).await;
+        let folder = tempfile::tempdir().unwrap();
+        let folder = folder.path();
+        let save_disk = |name: &str| copy_crash_image(&source.data_dir(1), &folder.join(name));
+        let create = async |flags: &str| {
+            let line = format!("backup create store{flags}");
+            done(command(&source, folder, &line)).await.0["id"].clone()
+        };
+        let restored_nodes = async || {
+            let target = Cluster::of(1).await;
+            done(command(&target, folder, "restore store")).await;
+            graph(&target.client(), None).await.0.len()
+        };
+        execute(&source.client(), "UNWIND [1, 2, 3] AS k CREATE ({k: k})", [0, 0])
+            .await
+            .unwrap();
+        // This disk has reserved the timestamps of the later backup.
+        save_disk("oldest");
+        execute(&source.client(), "CREATE ({k: 4})", [0, 0]).await.unwrap();
+        let regular = create("").await;
+        create(" --from-disk oldest").await;
+        assert_eq!(restored_nodes().await, 4);
+
+        // Only deletions make this disk newer than the backup.
+        execute(&source.client(), "MATCH (n) WHERE n.k > 2 DELETE n", [0, 0])
+            .await
+            .unwrap();
+        save_disk("newer");
+        let newer = create(" --from-disk newer").await;
+        assert_eq!(restored_nodes().await, 2);
+        create(" --from-disk oldest").await;
+        lines(&ended(command(&source, folder, "backup prune store --keep 1")).await);
+        let kept = lines(&ended(command(&source, folder, "backup list store")).await);
+        assert_eq!(
+            Vec::from_iter(kept.iter().map(|backup| &backup["id"])),
+            [&regular, &newer]
+        );
+
+        let archiver = archiver(&source, folder);
+        archived(&source, folder, "CREATE ()").await;
+        kill(archiver);
+        assert_eq!(restored_nodes().await, 3);
     });
 }

@@ -142,6 +142,10 @@ fn a_denial_outlasts_its_database_and_refuses_a_backup() {
             renamed.contains("these roles can read copy: admin, backup, reader"),
             "{renamed}"
         );
+        assert_eq!(
+            query_in(&mut log_in(&secured, "analyst"), "copy", "RETURN 1"),
+            "Forbidden"
+        );
 
         run_in(&mut admin, "system", &["GRANT ROLE analyst TO backup"]);
         let line = "backup create other --database hush --user backup".split(' ');

@@ -78,6 +78,9 @@ pub struct MigrateArgs {
     /// Leave out the values, indexes and constraints that KotobaDB cannot hold, instead of stopping
     #[arg(long)]
     skip_unsupported: bool,
+    /// Copy a Neo4j that needs a password into a cluster that gives every client all rights
+    #[arg(long)]
+    allow_anonymous: bool,
     /// Read and check all of Neo4j, but write nothing
     #[arg(long, conflicts_with_all = ["verify_only", "work_dir"])]
     dry_run: bool,
@@ -167,9 +170,18 @@ impl Migration {
             key: None,
         };
         let credentials = login.credentials_for_neo4j()?;
+        let neo4j = Neo4j::connect(&address, credentials, args.from_database.clone()).await?;
+        let target = Target::connect(client).await?;
+        if login.user.is_some() && !args.allow_anonymous && !args.verify_only {
+            let status = target.cluster.get_status().await?;
+            match kotoba_backup::refuse_open_target(&status, "Neo4j needs a password") {
+                Err(refusal) if args.dry_run => note(format!("without --dry-run, the command will stop: {refusal}")),
+                checked => checked?,
+            }
+        }
         Ok(Migration {
-            neo4j: Neo4j::connect(&address, credentials, args.from_database.clone()).await?,
-            target: Target::connect(client).await?,
+            neo4j,
+            target,
             adaptation: Adaptation {
                 id_property: args.keep_id.clone(),
                 skips_unsupported: args.skip_unsupported,

@@ -18,6 +18,8 @@ use kotoba_proto::{KotobaCluster, Options};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 
+use crate::databases::{create, query_in, run_in};
+
 /// All nodes, and all edges with their ends, without ids.
 async fn content(client: &KotobaCluster) -> Vec<String> {
     let nodes = nodes(client.fetch_rows(find_nodes("", [])).await.unwrap());
@@ -231,6 +233,52 @@ fn a_script_of_apoc_runs_and_the_exported_schema_creates_its_constraint_again() 
         let indexes = printed(&other, &["query", "--csv", "SHOW INDEXES YIELD name, type"]).await;
         assert_eq!(indexes, "name,type\nnames,TEXT\nperson_id,RANGE\n");
         assert_eq!(content(&other.client()).await, content(&cluster.client()).await);
+    });
+}
+
+#[test]
+fn the_scripts_create_expiry_jobs_and_triggers_in_another_database_and_leave_its_jobs_off() {
+    run(async {
+        let cluster = Cluster::of(1).await;
+        let folder = tempfile::tempdir().unwrap();
+        create(&cluster, "copy").await;
+        let bolt = &mut Bolt::connect(cluster.bolt(1));
+        run_in(
+            bolt,
+            "neo4j",
+            &[
+                "CREATE INDEX sessions FOR (s:Session) ON (s.seen) OPTIONS {expireAfter: 'PT1H'}",
+                "CALL apoc.periodic.repeat('it\\'s', 'RETURN $day,\n\\';\\'', 90000, {params: {day: date('2020-01-02')}, cancelOnError: false})",
+                "CALL apoc.trigger.install('neo4j', 'stamp', 'RETURN $sizes', {phase: 'after'}, {params: {sizes: [1.0]}})",
+                "CALL apoc.trigger.install('neo4j', 'paused', 'RETURN 1', {})",
+                "CALL apoc.trigger.stop('neo4j', 'paused')",
+            ],
+        );
+        let (_, said) = export(&cluster, folder.path(), &[]).await;
+        assert!(said.contains("SET OPTION jobs 'on'"), "{said}");
+        for script in ["out/schema.cypher", "out/automation.cypher"] {
+            run_in(bolt, "system", &["ALTER DATABASE copy SET OPTION jobs 'on'"]);
+            let output = ended(kotoba(
+                &cluster,
+                folder.path(),
+                ["query", "--database", "copy", "--file", script],
+            ))
+            .await;
+            assert!(output.status.success(), "{}", stderr(&output));
+            let switched_off = "SHOW DATABASES YIELD name, options WHERE options.jobs = 'off' RETURN name";
+            assert_eq!(bolt.query(switched_off), "'copy'", "{script}");
+        }
+        for listing in [
+            "SHOW JOBS YIELD name, period, statement, config",
+            "CALL apoc.trigger.list()",
+        ] {
+            let original = query_in(bolt, "neo4j", listing);
+            assert!(
+                original.contains("2020-01-02") || original.contains("[1.0]"),
+                "{original}"
+            );
+            assert_eq!(query_in(bolt, "copy", listing), original);
+        }
     });
 }
 

@@ -2,7 +2,7 @@
 //! stops leaves no file that looks whole.
 
 use std::fs::{self, File};
-use std::io::{self, BufWriter};
+use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
 use tempfile::TempDir;
@@ -45,6 +45,16 @@ impl Folder {
 
     pub(super) fn create(&self, name: &str) -> io::Result<BufWriter<File>> {
         File::create_new(self.unfinished.path().join(name)).map(BufWriter::new)
+    }
+
+    /// Writes a script, unless it is empty.
+    pub(super) fn write_script(&self, name: &str, script: &str) -> io::Result<()> {
+        if script.is_empty() {
+            return Ok(());
+        }
+        let mut file = self.create(name)?;
+        file.write_all(script.as_bytes())?;
+        close(file)
     }
 
     /// A file without a name, on the disk that was chosen for the export.

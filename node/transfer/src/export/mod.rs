@@ -1,5 +1,6 @@
 //! `kotoba export`: one snapshot of the whole graph, as files for other programs.
 
+mod automation;
 mod csv;
 mod field;
 mod folder;
@@ -16,6 +17,7 @@ use clap::{Args, ValueEnum};
 use folder::Folder;
 use futures::future::LocalBoxFuture;
 use graphml::GraphMl;
+use kotoba_proto::Options;
 use kotoba_proto::v1::Row;
 use tables::{TableFormat, Tables};
 
@@ -29,7 +31,8 @@ use kotoba_terminal::{CliError, ClientArgs};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Clients can keep writing during an export. The cluster holds the snapshot until the export has read it, unless a disk
-runs short. Indexes and constraints go into schema.cypher. See docs/export.md.
+runs short. Indexes and constraints go into schema.cypher, and triggers and jobs into automation.cypher. Only the owner
+of the files can read them. See docs/export.md.
 
 Examples:
   kotoba export graph/                    CSV with neo4j-admin's headers; `kotoba load graph/` reads it
@@ -94,7 +97,12 @@ async fn run_command(args: ExportArgs, client: &ClientArgs, output: &mut Output<
 async fn export(args: &ExportArgs, client: &ClientArgs, bar: Bar) -> Result<Record, CliError> {
     let folder = Folder::begin(&args.dir)?;
     let cluster = client.connect()?;
-    schema::write(&cluster, &folder).await?;
+    let present = cluster.with_options(Options {
+        as_of: None,
+        ..cluster.options().clone()
+    });
+    let has_expiry = schema::write(&present, &folder).await?;
+    let has_jobs = automation::write(&present, &folder).await?;
     let mut scan = Scan::begin(cluster, client.deadline(), &bar).await?;
     let read = read_all(args.format, &mut scan, &folder).await;
     let snapshot = scan.snapshot;
@@ -111,6 +119,12 @@ async fn export(args: &ExportArgs, client: &ClientArgs, bar: Bar) -> Result<Reco
     let files = folder.finish()?;
     drop(bar);
     remarks.into_iter().for_each(note);
+    if has_expiry || has_jobs {
+        note(
+            "the scripts of this export switch jobs and expiry off in the database where they run, so that nothing that \
+             was loaded is deleted; an admin starts them with ALTER DATABASE name SET OPTION jobs 'on'",
+        );
+    }
     if let Some(command) = neo4j_command.as_ref().filter(|_| client.output == Format::Table) {
         note(format!(
             "Neo4j imports these files with this command, in their folder:\n  {command}"

@@ -19,7 +19,7 @@ use super::input::Input;
 use super::layout::{EdgeLayout, Layout, NodeLayout};
 use super::mapping::Mapping;
 use super::missing_nodes::MissingNodes;
-use super::read_back::SCHEMA_FILE;
+use super::read_back::{AUTOMATION_FILE, SCHEMA_FILE};
 use super::rows::RowFilter;
 use super::table::{Header, Table};
 use super::{apoc_csv, files, header, survey};
@@ -194,11 +194,16 @@ impl Plan {
                 self.add_file(input, arguments)?;
             }
         }
-        if let Some(position) = others.iter().position(|path| path.ends_with(SCHEMA_FILE)) {
-            self.notes.push(format!(
-                "to create the indexes and constraints after the load, run: kotoba query --file {}",
-                others.remove(position).display()
-            ));
+        for (script, contents) in [
+            (SCHEMA_FILE, "indexes and constraints"),
+            (AUTOMATION_FILE, "triggers and jobs"),
+        ] {
+            if let Some(position) = others.iter().position(|path| path.ends_with(script)) {
+                self.notes.push(format!(
+                    "to create the {contents} after the load, run: kotoba query --file {}",
+                    others.remove(position).display()
+                ));
+            }
         }
         self.note_delta_log(&others);
         if !others.is_empty() {

@@ -12,6 +12,8 @@ use super::{header, table};
 
 /// An export writes its indexes and constraints into this file, which a load does not take for a table.
 pub(crate) const SCHEMA_FILE: &str = "schema.cypher";
+/// An export writes its triggers and jobs into this file.
+pub(crate) const AUTOMATION_FILE: &str = "automation.cypher";
 
 /// The value of a field in a column of that type; none where it is refused.
 pub(crate) fn value(column_type: &str, text: &str, separator: char) -> Option<Value> {

@@ -18,7 +18,7 @@
 // Lists the jobs of the database that have not ended. `SHOW JOBS` lists all, with their last runs and errors.
 
 // DBMS kotoba.jobs() :: (name :: STRING, type :: STRING, state :: STRING, period :: DURATION, lastRun :: ZONED DATETIME,
-//   delay :: DURATION, failures :: INTEGER, error :: STRING, statement :: STRING, owner :: STRING)
+//   delay :: DURATION, failures :: INTEGER, error :: STRING, statement :: STRING, owner :: STRING, config :: MAP)
 // Lists the [jobs and the indexes with expiry](../automation.md#monitoring) of the database, like `SHOW JOBS`.
 
 // [APOC: triggers]

@@ -25,6 +25,15 @@ pub(super) fn job_row(name: &str, job: &Job, is_cancelled: bool) -> Properties {
     ])
 }
 
+/// Returns the last argument of the procedure that creates the job.
+fn config_of(job: &Job) -> Value {
+    let mut config = row_of([("params", Value::Map(job.statement.parameters()))]);
+    if job.rate_s.is_some() {
+        config.insert("cancelOnError".to_owned(), job.ends_on_error.into());
+    }
+    Value::Map(config)
+}
+
 pub(super) fn trigger_row(name: &str, trigger: &Trigger, is_installed: bool) -> Properties {
     let phase = trigger
         .named_phase
@@ -85,6 +94,7 @@ impl Gateway {
                     text_or_null(shows_statements.then_some(&job.statement.text)),
                 ),
                 ("owner", text_or_null(job.owner.as_ref().filter(|_| shows_statements))),
+                ("config", if shows_statements { config_of(job) } else { Value::Null }),
             ]));
             rows.push(row);
         }

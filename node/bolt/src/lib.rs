@@ -16,7 +16,7 @@ pub use chunk::{Dechunker, Piece};
 pub use handshake::{Dialect, HANDSHAKE_BYTES, MAGIC, MANIFEST, Version};
 pub use pack::{Answer, Packer};
 pub use reply::Reply;
-pub use request::{Metadata, Request, is_commit, is_reset};
+pub use request::{Metadata, Request, is_reset};
 pub use unpack::{Malformed, footprint, unpack_message};
 
 /// The tags of PackStream's structures.

@@ -104,7 +104,3 @@ impl Request {
 pub fn is_reset(message: &[u8]) -> bool {
     message == [0xb0, RESET]
 }
-
-pub fn is_commit(message: &[u8]) -> bool {
-    message == [0xb0, COMMIT]
-}

@@ -73,6 +73,12 @@ impl Failure {
         let message = message.to_string();
         Failure { code, message }
     }
+
+    /// Returns whether a driver runs its transaction again after this failure. A driver that can renew its login does so after
+    /// a refused login too.
+    pub fn is_retried(&self) -> bool {
+        self.code.starts_with("Neo.TransientError.") || [code::TOKEN_EXPIRED, code::UNAUTHORIZED].contains(&self.code)
+    }
 }
 
 impl From<kotoba_cypher::Error> for Failure {

@@ -27,7 +27,7 @@ use std::time::Duration;
 
 use admission::Admission;
 pub use changes::{Applied, BatchPage, BatchRequest, TIMESTAMP_GAP};
-pub use databases::{DatabaseCopy, DatabaseRestore, Existing, NewDatabase};
+pub use databases::{DatabaseCopy, DatabaseDraft, DatabaseRestore, Existing, NewDatabase};
 use futures::future::BoxFuture;
 pub use history::Subject;
 use key_queue::KeyQueue;

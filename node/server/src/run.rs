@@ -19,7 +19,7 @@ use crate::discovery;
 use crate::listen::{Ports, open_bolt, raise_open_files, serve_http};
 use crate::member::Process;
 use crate::metrics::Metrics;
-use crate::services::{TRANSACTIONS_END_WITHIN, Web, serve_clients, serve_peers};
+use crate::services::{DRIVERS_END_WITHIN, Web, serve_clients, serve_peers};
 
 /// Leaders get this long to hand over; those that have not by then are missed for an election's time.
 const HAND_OVER_WITHIN: Duration = Duration::from_secs(2);
@@ -146,7 +146,7 @@ impl Member {
         self.process.clients_cancel.cancel();
         tokio::join!(
             end(&mut self.for_clients, SHUTDOWN_WITHIN),
-            end(&mut self.for_drivers, TRANSACTIONS_END_WITHIN + SHUTDOWN_WITHIN)
+            end(&mut self.for_drivers, DRIVERS_END_WITHIN + SHUTDOWN_WITHIN)
         );
         self.process.cancel.cancel();
         if let Some(running) = self.process.started() {

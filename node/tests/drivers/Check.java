@@ -3,7 +3,7 @@
 import java.time.*;
 import java.util.*;
 import org.neo4j.driver.*;
-import org.neo4j.driver.exceptions.ClientException;
+import org.neo4j.driver.exceptions.Neo4jException;
 
 public class Check {
     static final String COUNT_UP = "MERGE (c:Counter) SET c.n = coalesce(c.n, 0) + 1 RETURN c.n";
@@ -18,7 +18,7 @@ public class Check {
     static void fails(String code, Runnable work) {
         try {
             work.run();
-        } catch (ClientException error) {
+        } catch (Neo4jException error) {
             expect(error.code(), code);
             return;
         }
@@ -61,6 +61,25 @@ public class Check {
             try (var reader = direct.session(SessionConfig.builder().withBookmarks(writer.lastBookmarks()).build())) {
                 expect(reader.run("MATCH (n:Marked) UNWIND range(1, 95) AS i RETURN i").list().size(), 95);
             }
+
+            // Another client changes what the transaction reads after its batches.
+            fails("Neo.DatabaseError.Statement.ExecutionFailed", () -> writer.executeWrite(tx -> {
+                tx.run("CALL apoc.periodic.iterate('UNWIND range(1, 10) AS i RETURN i', 'CREATE (:Payment)', {})").consume();
+                tx.run("MATCH (r:Rate) RETURN count(r)").consume();
+                direct.executableQuery("CREATE (:Rate)").execute();
+                return tx.run("CREATE (:Receipt)").consume();
+            }));
+            expect(one(direct, "MATCH (p:Payment) RETURN count(p)", 0).asInt(), 10);
+
+            direct.executableQuery("CREATE CONSTRAINT mail FOR (p:Person) REQUIRE p.mail IS UNIQUE").execute();
+            direct.executableQuery("CREATE DATABASE shop WAIT").execute();
+            try (var tx = writer.beginTransaction()) {
+                expect(tx.run("DROP CONSTRAINT mail").consume().counters().constraintsRemoved(), 1);
+                tx.run("DROP DATABASE shop").consume();
+                tx.rollback();
+            }
+            expect(one(direct, "SHOW CONSTRAINTS YIELD name", 0).asString(), "mail");
+            expect(one(direct, "USE shop RETURN 1", 0).asInt(), 1);
 
             var diallers = new HashMap<Driver, SessionConfig>();
             for (var address : addresses) {

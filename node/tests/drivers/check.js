@@ -31,6 +31,26 @@ async function main () {
   assert.equal((await reader.run('MATCH (n:Marked) UNWIND range(1, 95) AS i RETURN i')).records.length, 95)
   await Promise.all([writer.close(), reader.close()])
 
+  const payer = routed.session()
+  // Another client changes what the transaction reads after its batches.
+  await assert.rejects(payer.executeWrite(async tx => {
+    await tx.run("CALL apoc.periodic.iterate('UNWIND range(1, 10) AS i RETURN i', 'CREATE (:Payment)', {})")
+    await tx.run('MATCH (r:Rate) RETURN count(r)')
+    await one(direct, 'CREATE (:Rate)')
+    await tx.run('CREATE (:Receipt)')
+  }), { code: 'Neo.DatabaseError.Statement.ExecutionFailed' })
+  assert.equal((await one(direct, 'MATCH (p:Payment) RETURN count(p)')).get(0), 10)
+
+  await one(direct, 'CREATE CONSTRAINT mail FOR (p:Person) REQUIRE p.mail IS UNIQUE')
+  await one(direct, 'CREATE DATABASE shop WAIT')
+  const dropping = await payer.beginTransaction()
+  assert.equal((await dropping.run('DROP CONSTRAINT mail')).summary.counters.updates().constraintsRemoved, 1)
+  await dropping.run('DROP DATABASE shop')
+  await dropping.rollback()
+  await payer.close()
+  assert.equal((await one(direct, 'SHOW CONSTRAINTS YIELD name')).get(0), 'mail')
+  assert.equal((await one(direct, 'USE shop RETURN 1')).get(0), 1)
+
   const countUp = 'MERGE (c:Counter) SET c.n = coalesce(c.n, 0) + 1 RETURN c.n'
   const counts = await Promise.all([one(routed, countUp), one(routed, countUp)])
   assert.deepEqual(counts.map(count => count.get(0).toNumber()).sort(), [1, 2])

@@ -6,7 +6,7 @@ from uuid import UUID
 import neo4j
 import pytz
 from neo4j import GraphDatabase, Query
-from neo4j.exceptions import ClientError, CypherSyntaxError
+from neo4j.exceptions import ClientError, CypherSyntaxError, DatabaseError
 from neo4j.spatial import CartesianPoint, WGS84Point
 from neo4j.time import Date, DateTime, Duration, Time
 
@@ -78,6 +78,31 @@ with routed.session(fetch_size=100) as session:
 
 with direct.session(bookmarks=bookmarks, database="kotoba") as session:
     assert session.run("MATCH (n:Marked|RolledBack) RETURN labels(n)").value() == [["Marked"]]
+
+
+def single(text):
+    return write(lambda tx: tx.run(text).single(), direct)
+
+
+def pay(tx):
+    """Another client changes what the transaction reads after its batches."""
+    tx.run("CALL apoc.periodic.iterate('UNWIND range(1, 10) AS i RETURN i', 'CREATE (:Payment)', {})").consume()
+    tx.run("MATCH (r:Rate) RETURN count(r)").consume()
+    single("CREATE (:Rate)")
+    tx.run("CREATE (:Receipt)").consume()
+
+
+fails(DatabaseError, "ExecutionFailed", lambda: write(pay))
+assert single("MATCH (p:Payment) RETURN count(p)")[0] == 10
+
+fails(DatabaseError, "ConstraintCreationFailed", lambda: single("CREATE CONSTRAINT FOR (p:Payment) REQUIRE p.id IS NOT NULL"))
+for text in ["CREATE CONSTRAINT mail FOR (p:Person) REQUIRE p.mail IS UNIQUE", "CREATE DATABASE shop WAIT"]:
+    single(text)
+with routed.session() as session, session.begin_transaction() as tx:
+    assert tx.run("DROP CONSTRAINT mail").consume().counters.constraints_removed == 1
+    assert tx.run("DROP DATABASE shop").consume().counters.system_updates == 1
+    tx.rollback()
+assert single("SHOW CONSTRAINTS YIELD name")[0] == "mail" and single("USE shop RETURN 1")[0] == 1
 
 with ThreadPoolExecutor(2) as pool:
     assert sorted(pool.map(lambda _: write(count_up), range(6))) == list(range(1, 7))

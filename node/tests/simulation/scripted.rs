@@ -137,7 +137,7 @@ fn a_transaction_that_is_given_up_at_a_hanging_disk_releases_its_locks_at_once()
         let running = holder.try_ask(RUN, &["CALL apoc.util.sleep(25000)".into(), map([]), map([])]);
         let pulled = running.and_then(|_| holder.try_ask(PULL, &[map([("n", (-1).into())])]));
         let failure = pulled.unwrap_err();
-        assert_eq!(failure.code, CLOSED);
+        assert_eq!(failure.code, "Neo.TransientError.General.DatabaseUnavailable");
         let closed = elapsed();
         assert_eq!(other.query("MATCH (n:Locked) SET n.x = 1"), "");
         assert!(elapsed() - closed < Duration::from_millis(500));

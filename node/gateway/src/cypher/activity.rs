@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::mem;
 use std::net::IpAddr;
 use std::pin::Pin;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
@@ -44,6 +45,8 @@ pub struct Activity {
     pub terminated: CancellationToken,
     /// What the client is told after a termination.
     cause: OnceLock<Failure>,
+    /// The transaction has done something that no rollback undoes, or has begun to.
+    has_taken_effect: AtomicBool,
     places: Mutex<Places>,
     slow: Option<Duration>,
     state: Mutex<State>,
@@ -138,6 +141,7 @@ impl Activity {
             deadline: None,
             terminated: CancellationToken::new(),
             cause: OnceLock::new(),
+            has_taken_effect: AtomicBool::new(false),
             places: Mutex::default(),
             slow: gateway.query_limits.slow,
             usage: Mutex::default(),
@@ -220,6 +224,15 @@ impl Activity {
         let mut state = self.state();
         let since = state.blocker.map_or_else(Instant::now, |(_, since)| since);
         state.blocker = owner.map(|owner| (owner, since));
+    }
+
+    /// Notes that no driver may repeat the transaction any more. This must come before the effect can become visible.
+    pub fn note_effect(&self) {
+        self.has_taken_effect.store(true, Ordering::Relaxed);
+    }
+
+    pub fn has_taken_effect(&self) -> bool {
+        self.has_taken_effect.load(Ordering::Relaxed)
     }
 
     /// Returns false if the commit has begun.

@@ -85,14 +85,19 @@ impl Gateway {
 
     /// Terminates the transactions that were begun over a connection. If a user is named, only those that were begun with that
     /// user's login are terminated.
-    pub fn terminate_transactions_of(&self, client: Client, user: Option<&str>) {
+    ///
+    /// Returns whether one of them is committing or has taken effect, so that a driver must not repeat it.
+    pub fn terminate_transactions_of(&self, client: Client, user: Option<&str>) -> bool {
+        let mut is_unrepeatable = false;
         for activity in self.activities.all().values() {
             let authenticated = activity.impersonated_by.as_ref().unwrap_or(&activity.user);
             if activity.client.connection == client.connection && user.is_none_or(|user| authenticated == user) {
                 let message = "the transaction was ended, because its connection was killed";
-                activity.terminate(Failure::new(code::TERMINATED, message));
+                let is_terminated = activity.terminate(Failure::new(code::TERMINATED, message));
+                is_unrepeatable |= !is_terminated || activity.has_taken_effect();
             }
         }
+        is_unrepeatable
     }
 
     /// Lists or terminates the transactions that this member coordinates.

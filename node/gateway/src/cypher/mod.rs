@@ -8,6 +8,7 @@ mod audit;
 mod automation;
 mod command;
 mod contention;
+mod deferred;
 mod execution;
 mod import;
 mod index_options;
@@ -16,6 +17,7 @@ mod memory;
 mod notifications;
 mod projections;
 mod read_set;
+mod schema_change;
 mod session;
 mod statements;
 mod statistics;
@@ -36,7 +38,7 @@ use futures::future::BoxFuture;
 use kotoba_cypher::{Administration, Cell, ConnectionRequest, Counters, Description, Language, Listing, User};
 use kotoba_graph::value::Value;
 use kotoba_state::ids::Timestamp;
-use kotoba_state::meta::Actions;
+use kotoba_state::meta::{Actions, Catalogue};
 pub(crate) use notifications::KnownNames;
 pub use notifications::Notification;
 pub(crate) use projections::Hosting;
@@ -94,11 +96,20 @@ pub trait Rights: Send + Sync {
     /// Checks the client's login and privileges again. A session asks before it gives rows and before it commits.
     fn confirm<'a>(&'a self, database: &'a str, needed: Actions, writes: bool) -> BoxFuture<'a, Result<(), Failure>>;
 
+    /// Checks again that the client is an admin.
+    fn confirm_admin(&self) -> BoxFuture<'_, Result<(), Failure>>;
+
     /// Returns the rows of `kotoba.settings` that the client may see.
     fn settings(&self) -> Vec<Vec<Value>>;
 
     /// Returns the rows of a list of users, roles, privileges or databases that the client may see.
-    fn list(&self, listing: Listing) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>>;
+    ///
+    /// They are those of the draft, if the transaction has one.
+    fn list<'a>(
+        &'a self,
+        listing: Listing,
+        draft: Option<&'a Catalogue>,
+    ) -> BoxFuture<'a, Result<Vec<Vec<Value>>, Failure>>;
 
     /// Returns the rows of a procedure about connections. It reaches only those that the client may see.
     fn connections(&self, request: ConnectionRequest) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>>;
@@ -106,13 +117,30 @@ pub trait Rights: Send + Sync {
     /// Returns the gateway that opens the databases which a procedure names.
     fn default_gateway(&self) -> Result<Arc<Gateway>, Failure>;
 
-    /// Runs a command if the client may do so. Returns whether it has changed anything.
-    fn administer<'a>(
+    /// Checks commands and the client's rights for them, and makes their changes only in a draft of the catalogue.
+    ///
+    /// Without a draft, it begins one with the newest catalogue. After a failure, the draft may be half changed.
+    fn check_administration<'a>(
         &'a self,
-        command: &'a Administration,
-        parameters: &'a BTreeMap<String, Value>,
-        options: &'a BTreeMap<String, Value>,
-    ) -> BoxFuture<'a, Result<bool, Failure>>;
+        requests: &'a [AdministrationRequest],
+        draft: &'a mut Option<Catalogue>,
+    ) -> BoxFuture<'a, Result<CheckedAdministration, Failure>>;
+}
+
+/// A command about users, roles or databases, with the values that it needs.
+pub struct AdministrationRequest {
+    pub command: Administration,
+    pub parameters: BTreeMap<String, Value>,
+    pub options: BTreeMap<String, Value>,
+}
+
+/// Commands about users, roles or databases that have passed their check.
+pub struct CheckedAdministration {
+    /// They have changed the draft.
+    pub has_changed: bool,
+    /// Lets the commands take effect if it is awaited, and returns whether they have changed anything. No failure of it is
+    /// one that drivers retry.
+    pub effect: BoxFuture<'static, Result<bool, Failure>>,
 }
 
 /// What a client asks of a transaction.

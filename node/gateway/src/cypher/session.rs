@@ -127,11 +127,41 @@ impl Session {
         self.is_committing.clone()
     }
 
-    /// Releases the locks of the transaction, even if its commit goes on. Its client is about to repeat it at another member.
-    pub fn abandon(&self) {
+    /// Returns whether the transaction has done something that no rollback undoes, such as committing a batch.
+    pub fn has_taken_effect(&self) -> bool {
+        let listed = self.listed.as_ref();
+        listed.is_some_and(|listed| listed.activity.has_taken_effect())
+    }
+
+    /// Returns a failure as the client is to hear it. A protocol must pass every failure through this before it resets the session.
+    ///
+    /// A driver must not repeat a transaction that has taken effect.
+    pub fn reported(&self, failure: Failure) -> Failure {
+        if !failure.is_retried() || !self.has_taken_effect() {
+            return failure;
+        }
+        let message = format!(
+            "the transaction has failed after a part of it had taken effect, so check the data before you repeat it ({})",
+            failure.message
+        );
+        Failure::new(code::PARTLY_COMMITTED, message)
+    }
+
+    /// Gives up a call that was dropped for this cause, and returns what its client is to hear.
+    ///
+    /// It releases the locks of the transaction, even if its commit goes on.
+    pub fn abandon(&self, cause: Failure) -> Failure {
         if let Ok(activity) = self.activity() {
             activity.terminated.cancel();
         }
+        if !self.is_committing.load(Ordering::Relaxed) {
+            return self.reported(cause);
+        }
+        let message = format!(
+            "the commit may or may not take effect, so read the data before you repeat the transaction ({})",
+            cause.message
+        );
+        Failure::new(code::UNKNOWN_OUTCOME, message)
     }
 
     /// Rolls back whatever is open.
@@ -445,6 +475,7 @@ impl Session {
                 }
                 committed => committed,
             };
+            let committed = committed.map_err(|failure| self.reported(failure));
             self.reset();
             committed
         })
@@ -534,16 +565,34 @@ impl Session {
 
     async fn commit_attempt(&mut self) -> Result<Timestamp, Lost> {
         let (mut attempt, activity) = (self.attempt.take().ok_or_else(ended)?, self.activity()?);
+        let deferred = attempt.take_deferred();
         if self.has_writes {
             attempt = activity.unless_terminated(pin!(attempt.before_commit())).await?;
+        }
+        let mut commands = None;
+        if let Some(deferred) = deferred {
+            let rights = self.rights.clone().ok_or_else(ended)?;
+            let mut check = Box::pin(deferred.check_again(self.default.clone(), rights, activity.clone()));
+            commands = Some(activity.unless_terminated(check.as_mut()).await?);
+        }
+        if self.has_writes || commands.is_some() {
             self.confirm_rights().await?;
         }
         activity.set_closing(true);
         activity.check()?;
         self.is_committing.store(true, Ordering::Relaxed);
         let outcome_before = self.replace_outcome(audit::UNKNOWN);
-        let committed = attempt.commit().await;
+        let has_written = attempt.has_written();
+        let mut committed = attempt.commit().await;
         self.audit_commit(committed.as_ref().err().map(|lost| &lost.failure), outcome_before);
+        if committed.is_ok() && (has_written || commands.is_some()) {
+            activity.note_effect();
+            if let Some(commands) = commands
+                && let Err(failure) = Box::pin(commands.apply(has_written)).await
+            {
+                committed = Err(failure.into());
+            }
+        }
         self.is_committing.store(false, Ordering::Relaxed);
         self.has_writes &= committed.is_err();
         activity.set_closing(committed.is_ok());

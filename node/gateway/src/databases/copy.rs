@@ -66,13 +66,7 @@ impl Gateway {
         copy: DatabaseCopy,
         change: impl FnOnce(&mut DatabaseOptions),
     ) -> Result<Option<u32>, Failure> {
-        self.check_level_of_options()?;
-        if copy.name == copy.source {
-            return Err(Failure::new(
-                ErrorKind::Argument.code(),
-                "a copy needs another name than its source",
-            ));
-        }
+        self.check_names_of_copy(&copy.name, &copy.source)?;
         let catalogue = self.refresh_catalogue().await?;
         if copy.existing == Existing::Keep && catalogue.databases.named(&copy.name).is_some() {
             return Ok(None);
@@ -116,7 +110,16 @@ impl Gateway {
         }
     }
 
-    async fn snapshot_to_copy(&self, as_of: Option<Moment>) -> Result<Timestamp, Failure> {
+    pub(super) fn check_names_of_copy(&self, name: &str, source: &str) -> Result<(), Failure> {
+        self.check_level_of_options()?;
+        if name == source {
+            let message = "a copy needs another name than its source";
+            return Err(Failure::new(ErrorKind::Argument.code(), message));
+        }
+        Ok(())
+    }
+
+    pub(super) async fn snapshot_to_copy(&self, as_of: Option<Moment>) -> Result<Timestamp, Failure> {
         let Some(moment) = as_of else {
             return Ok(self.coordinator.take_snapshot().await?);
         };

@@ -2,6 +2,7 @@
 
 mod copier;
 mod copy;
+mod draft;
 mod lifecycle;
 mod options;
 mod relocation;
@@ -25,6 +26,7 @@ use kotoba_transaction::ReadError;
 use tokio::time::Instant;
 
 pub use self::copy::DatabaseCopy;
+pub use self::draft::DatabaseDraft;
 use self::options::slots_of_databases;
 pub(crate) use self::options::{DatabaseUsage, TransactionPlace};
 pub use self::restore::DatabaseRestore;
@@ -74,14 +76,7 @@ impl Gateway {
         if check_database_name(name).is_ok() && self.schemas.level() >= LEVEL_OF_DATABASES {
             Box::pin(self.refresh_catalogue()).await?;
         }
-        find().ok_or_else(|| match self.schemas.catalogue().databases.named(name) {
-            Some((_, row)) if row.restore.is_some() => Failure::new(
-                code::UNAVAILABLE,
-                format!("the database {name} is being restored or copied"),
-            ),
-            Some(_) => Failure::new(code::UNAVAILABLE, format!("the database {name} is being created")),
-            None => not_found(name),
-        })
+        find().ok_or_else(|| why_not_open(&self.schemas.catalogue(), name))
     }
 
     /// Returns the database that has taken the name of a dropped one. A member learns of a drop late if its catalogue lags.
@@ -244,11 +239,7 @@ impl Gateway {
                 return Ok((number, false));
             }
             self.check_writable()?;
-            if catalogue.databases.existing().count() >= MAX_DATABASES {
-                let message =
-                    format!("a cluster has at most {MAX_DATABASES} databases beside {DEFAULT_DATABASE}: drop some");
-                return Err(Failure::new(code::TOO_MANY_DATABASES, message));
-            }
+            check_room_for_database(&catalogue)?;
             let number = catalogue.databases.counters.last_number + 1;
             let database = Database {
                 name: name.to_owned(),
@@ -267,11 +258,7 @@ impl Gateway {
 
     /// Returns when no member serves the database any more. The result is false if it did not exist.
     pub async fn drop_database(&self, name: &str, if_exists: bool) -> Result<bool, Failure> {
-        if [DEFAULT_DATABASE, SYSTEM_DATABASE].contains(&name) {
-            let message =
-                format!("the database {name} cannot be dropped or replaced: delete its nodes, or use another database");
-            return Err(Failure::new(code::UNSUPPORTED_COMMAND, message));
-        }
+        check_droppable(name)?;
         self.check_level_of_databases()?;
         let catalogue = self.refresh_catalogue().await?;
         let number = catalogue.databases.named(name).map(|(number, _)| number);
@@ -349,6 +336,35 @@ fn first_revision(schema: &Schema) -> StoredSchema {
     StoredSchema {
         revision: 1,
         bytes: schema.encode(),
+    }
+}
+
+fn check_room_for_database(catalogue: &Catalogue) -> Result<(), Failure> {
+    if catalogue.databases.existing().count() >= MAX_DATABASES {
+        let message = format!("a cluster has at most {MAX_DATABASES} databases beside {DEFAULT_DATABASE}: drop some");
+        return Err(Failure::new(code::TOO_MANY_DATABASES, message));
+    }
+    Ok(())
+}
+
+fn check_droppable(name: &str) -> Result<(), Failure> {
+    if [DEFAULT_DATABASE, SYSTEM_DATABASE].contains(&name) {
+        let message =
+            format!("the database {name} cannot be dropped or replaced: delete its nodes, or use another database");
+        return Err(Failure::new(code::UNSUPPORTED_COMMAND, message));
+    }
+    Ok(())
+}
+
+/// Returns the failure for a database that is not online.
+fn why_not_open(catalogue: &Catalogue, name: &str) -> Failure {
+    match catalogue.databases.named(name) {
+        Some((_, row)) if row.restore.is_some() => Failure::new(
+            code::UNAVAILABLE,
+            format!("the database {name} is being restored or copied"),
+        ),
+        Some(_) => Failure::new(code::UNAVAILABLE, format!("the database {name} is being created")),
+        None => not_found(name),
     }
 }
 

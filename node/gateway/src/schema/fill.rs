@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::fmt::Display;
 
 use kotoba_graph::id::Slot;
-use kotoba_graph::key::index::{entity_of, marker};
+use kotoba_graph::key::index::{entity_of, marker, without_entity};
 use kotoba_graph::read::{Answer, Pair, Read};
 use kotoba_graph::schema::{Entry, Rule, Schema, State, Violation};
 use kotoba_state::ids::Timestamp;
@@ -20,6 +20,9 @@ const ADDED_KEYS: usize = 2_048;
 const STEP_BYTES: usize = 2 << 20;
 /// At one record. A page that conflicts is halved first: a writer that goes from record to record would beat each attempt at it.
 const ATTEMPTS: usize = 8;
+/// The search for a violation keeps the values in memory, and delays its statement. So it stops after so many keys or bytes.
+const SAMPLE_KEYS: usize = 100_000;
+const SAMPLE_BYTES: usize = 64 << 20;
 
 pub struct Fill<'a> {
     pub coordinator: &'a Coordinator,
@@ -73,6 +76,50 @@ impl Fill<'_> {
                     Err(error) => return Err(error),
                 }
                 parts.push(gets);
+            }
+        }
+        Ok(None)
+    }
+
+    /// Looks for entities that break the rule at one snapshot, and writes nothing. It reads only a part of a large graph.
+    pub async fn find_violation(&self) -> Result<Option<Violation>, CommitError> {
+        let snapshot = self.coordinator.take_snapshot().await?;
+        let mut scans = self.rule.subjects(Slot::FIRST, Slot::LAST, ADDED_KEYS);
+        let mut holders = BTreeMap::new();
+        let mut keys = 0;
+        let mut bytes = 0;
+        while let Some(scan) = scans.pop().filter(|_| keys < SAMPLE_KEYS) {
+            let mut gets = Vec::new();
+            for answer in self.read(snapshot, vec![scan]).await?.answers {
+                let (found, more) = answer.into_pairs().map_err(broken)?;
+                keys += found.len();
+                scans.extend(more);
+                for (key, _) in found {
+                    gets.extend(self.rule.record_key(&key).map_err(broken)?.map(|key| Read::Get { key }));
+                }
+            }
+            while !gets.is_empty() {
+                if bytes >= SAMPLE_BYTES {
+                    return Ok(None);
+                }
+                let StepAnswers { answers, deferred, .. } = self.read(snapshot, gets.clone()).await?;
+                for (key, answer) in gets.iter().filter_map(Read::single_key).zip(answers) {
+                    let Answer::Value(Some(record)) = answer else { continue };
+                    bytes += record.len();
+                    let entries = match self.entries_of(key, &record)? {
+                        Ok(entries) => entries,
+                        Err(violation) => return Ok(Some(violation)),
+                    };
+                    // Among constraints, only the unique ones have entries.
+                    for entry in entries {
+                        let one = entity_of(&entry.key).map_err(broken)?;
+                        let other = holders.insert(without_entity(&entry.key).to_vec(), one);
+                        if let Some(other) = other.filter(|other| *other != one) {
+                            return Ok(Some(self.rule.is_shared(&entry, one.min(other), one.max(other))));
+                        }
+                    }
+                }
+                gets = deferred;
             }
         }
         Ok(None)

@@ -24,6 +24,7 @@ use kotoba_state::placement::Layout;
 use kotoba_transaction::{Coordinator, ReadError};
 use tokio::time::{Instant, timeout_at};
 
+pub use self::fill::Fill;
 pub use self::repair::Repaired;
 
 const CHANGE_WITHIN: Duration = Duration::from_secs(10);

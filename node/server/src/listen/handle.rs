@@ -34,6 +34,7 @@ pub struct ConnectionHandle {
     active_us: AtomicU64,
     is_kept: AtomicBool,
     will_close: AtomicBool,
+    closes_after_answer: AtomicBool,
     is_closed: AtomicBool,
     task: AtomicWaker,
 }
@@ -54,6 +55,7 @@ impl ConnectionHandle {
             active_us: AtomicU64::new(0),
             is_kept: AtomicBool::new(false),
             will_close: AtomicBool::new(false),
+            closes_after_answer: AtomicBool::new(false),
             is_closed: AtomicBool::new(false),
             task: AtomicWaker::new(),
         }
@@ -138,6 +140,15 @@ impl ConnectionHandle {
     pub fn close(&self) {
         self.is_closed.store(true, Ordering::SeqCst);
         self.task.wake();
+    }
+
+    /// Lets a Bolt connection end as soon as its client has been told how its transaction has ended.
+    pub fn close_after_answer(&self) {
+        self.closes_after_answer.store(true, Ordering::SeqCst);
+    }
+
+    pub fn closes_after_answer(&self) -> bool {
+        self.closes_after_answer.load(Ordering::SeqCst)
     }
 
     /// Closes it later. Only the first call has an effect.

@@ -276,10 +276,13 @@ impl Process {
         }
     }
 
-    /// Completes when the member ends, as it does after its removal. It never completes if the member has ended already.
-    pub fn next_end_of_member(&self) -> impl Future<Output = ()> + Send + use<> {
-        let member = Some(self.member_cancel.clone()).filter(|member| !member.is_cancelled());
-        member.unwrap_or_default().cancelled_owned()
+    /// Returns a token that is cancelled when the member ends, as it does after its removal. If the member has ended already,
+    /// the token is never cancelled.
+    pub fn next_end_of_member(&self) -> CancellationToken {
+        if self.member_cancel.is_cancelled() {
+            return CancellationToken::new();
+        }
+        self.member_cancel.child_token()
     }
 
     /// The member was removed from its cluster: it serves nothing more, for ever.

@@ -6,16 +6,18 @@ use std::task::{Context, Poll};
 
 use futures::future::{BoxFuture, Either};
 use futures::{Stream, StreamExt};
-use kotoba_cypher::{Administration, ConnectionRequest, Listing};
+use kotoba_cypher::{ConnectionRequest, Listing};
 use kotoba_gateway::Gateway;
 use kotoba_gateway::admission::Client;
-use kotoba_gateway::cypher::{AuditRecord, AuditedAction, Failure, Rights, code};
-use kotoba_graph::value::{Properties, Value};
+use kotoba_gateway::cypher::{
+    AdministrationRequest, AuditRecord, AuditedAction, CheckedAdministration, Failure, Rights, code,
+};
+use kotoba_graph::value::Value;
 use kotoba_proto::calls::DATABASE_KEY;
 use kotoba_proto::error::{status, to_status};
 use kotoba_proto::v1::ErrorDetail;
 use kotoba_proto::v1::error_detail::Kind;
-use kotoba_state::meta::{ALL_DATABASES, Actions};
+use kotoba_state::meta::{ALL_DATABASES, Actions, Catalogue};
 use tonic::body::Body;
 use tonic::codegen::{Service, http};
 use tonic::server::NamedService;
@@ -292,12 +294,23 @@ impl Rights for Caller {
         })
     }
 
+    fn confirm_admin(&self) -> BoxFuture<'_, Result<(), Failure>> {
+        Box::pin(async move {
+            let confirmed = Caller::confirm(self, table::DATABASE_COMMAND).await;
+            confirmed.map_err(|refusal| Failure::new(code::FORBIDDEN, refusal))
+        })
+    }
+
     fn settings(&self) -> Vec<Vec<Value>> {
         super::settings::rows(self)
     }
 
-    fn list(&self, listing: Listing) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>> {
-        Box::pin(super::administration::list(self, listing))
+    fn list<'a>(
+        &'a self,
+        listing: Listing,
+        draft: Option<&'a Catalogue>,
+    ) -> BoxFuture<'a, Result<Vec<Vec<Value>>, Failure>> {
+        Box::pin(super::administration::list(self, listing, draft))
     }
 
     fn connections(&self, request: ConnectionRequest) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>> {
@@ -308,12 +321,11 @@ impl Rights for Caller {
         super::administration::gateway_of(self)
     }
 
-    fn administer<'a>(
+    fn check_administration<'a>(
         &'a self,
-        command: &'a Administration,
-        parameters: &'a Properties,
-        options: &'a Properties,
-    ) -> BoxFuture<'a, Result<bool, Failure>> {
-        Box::pin(super::administration::run(self, command, parameters, options))
+        requests: &'a [AdministrationRequest],
+        draft: &'a mut Option<Catalogue>,
+    ) -> BoxFuture<'a, Result<CheckedAdministration, Failure>> {
+        Box::pin(super::administration::check(self, requests, draft))
     }
 }

@@ -123,11 +123,16 @@ fn list_or_close(
 }
 
 fn close(process: &Process, connection: &ListedConnection, request: &ListConnectionsRequest) {
-    connection.handle.close();
-    if let Some(gateway) = process.running().and_then(|running| running.gateway()) {
-        // Several users may have begun transactions over one connection of HTTP.
-        let only_of = (!request.all_users).then_some(request.user.as_str());
-        gateway.terminate_transactions_of(connection.client, only_of);
+    let is_bolt = connection.client.connection & Client::BOLT != 0;
+    // This comes first, because the connection may answer at once when its transaction is terminated.
+    connection.handle.close_after_answer();
+    // Several users may have begun transactions over one connection of HTTP.
+    let only_of = (!request.all_users).then_some(request.user.as_str());
+    let gateway = process.running().and_then(|running| running.gateway());
+    let is_unrepeatable = gateway.is_some_and(|gateway| gateway.terminate_transactions_of(connection.client, only_of));
+    // A driver repeats a transaction whose connection closes without an answer.
+    if !(is_bolt && is_unrepeatable) {
+        connection.handle.close();
     }
     tracing::info!(
         connection = connection.client.connection_name(),

@@ -71,11 +71,8 @@ pub async fn execute(
         if answering.session.is_idle() {
             return Ok(None);
         }
-        let page = answering
-            .session
-            .pull(None, ROWS_PER_MESSAGE)
-            .await
-            .map_err(failure_status)?;
+        let pulled = answering.session.pull(None, ROWS_PER_MESSAGE).await;
+        let page = pulled.map_err(|failure| failure_status(answering.session.reported(failure)))?;
         answering.check_size(&page).map_err(failure_status)?;
         Ok(Some((answering.message(page), answering)))
     }))

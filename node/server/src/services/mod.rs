@@ -61,7 +61,7 @@ use tower::layer::layer_fn;
 
 use self::admitted::Admitted;
 use self::authorized::Authorized;
-pub use self::bolt::TRANSACTIONS_END_WITHIN;
+pub use self::bolt::DRIVERS_END_WITHIN;
 use self::failures::Explained;
 use self::health::HealthEndpoint;
 use self::peer_port::PeerPort;

@@ -4,15 +4,15 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use futures::future::{BoxFuture, ready};
-use kotoba_cypher::{Administration, ChangeReport, ConnectionRequest, Listing, User};
+use kotoba_cypher::{ChangeReport, ConnectionRequest, Listing, User};
 use kotoba_graph::schema::Schema;
 use kotoba_graph::value::{Properties, Value};
-use kotoba_state::meta::{Access, Actions, Role};
+use kotoba_state::meta::{Access, Actions, Catalogue, Role};
 
 use super::jobs::DueRun;
 use crate::Gateway;
 use crate::admission::Client;
-use crate::cypher::{AuditRecord, AuditedAction, Failure, Rights, code};
+use crate::cypher::{AdministrationRequest, AuditRecord, AuditedAction, CheckedAdministration, Failure, Rights, code};
 
 #[derive(Clone)]
 pub enum Duty {
@@ -163,11 +163,15 @@ impl Rights for DutyRights {
         Box::pin(ready(self.require(database, needed)))
     }
 
+    fn confirm_admin(&self) -> BoxFuture<'_, Result<(), Failure>> {
+        Box::pin(ready(Err(only_its_graph())))
+    }
+
     fn settings(&self) -> Vec<Vec<Value>> {
         Vec::new()
     }
 
-    fn list(&self, _: Listing) -> BoxFuture<'_, Result<Vec<Vec<Value>>, Failure>> {
+    fn list<'a>(&'a self, _: Listing, _: Option<&'a Catalogue>) -> BoxFuture<'a, Result<Vec<Vec<Value>>, Failure>> {
         Box::pin(ready(Err(only_its_graph())))
     }
 
@@ -179,12 +183,11 @@ impl Rights for DutyRights {
         Err(only_its_graph())
     }
 
-    fn administer<'a>(
+    fn check_administration<'a>(
         &'a self,
-        _: &'a Administration,
-        _: &'a Properties,
-        _: &'a Properties,
-    ) -> BoxFuture<'a, Result<bool, Failure>> {
+        _: &'a [AdministrationRequest],
+        _: &'a mut Option<Catalogue>,
+    ) -> BoxFuture<'a, Result<CheckedAdministration, Failure>> {
         Box::pin(ready(Err(only_its_graph())))
     }
 }

@@ -1,10 +1,10 @@
-//! Creates and removes jobs and triggers. A change holds for all members when its procedure returns, and no rollback undoes it.
+//! Checks the requests of the procedures about jobs and triggers, and says what each of them does to a schema.
 
 use std::sync::Arc;
 
 use kotoba_cypher::{AutomationRequest, ErrorKind, NewJob, Plan, TriggerRequest, leading_database};
 use kotoba_graph::limits::shortened;
-use kotoba_graph::schema::{Automation, Job, MAX_JOBS, MAX_TRIGGERS, Phase, Schema, Trigger};
+use kotoba_graph::schema::{Job, MAX_JOBS, MAX_TRIGGERS, Phase, Schema, Trigger};
 use kotoba_graph::value::Properties;
 use kotoba_state::meta::{Actions, LEVEL_OF_TENANTS, SYSTEM_DATABASE, check_user_name, normal_database_name};
 
@@ -14,51 +14,153 @@ use super::listing::{job_row, trigger_row};
 use super::trigger_parameters;
 use crate::Gateway;
 use crate::admission::Client;
+use crate::cypher::deferred::DeferredCommands;
 use crate::cypher::{Failure, Rights, code};
 use crate::schema::check_total_size;
 
 /// A user needs these rights to create and cancel jobs, and to see their statements.
 pub(super) const MANAGING_JOBS: Actions = Actions::WRITING.and(Actions::CREATE_INDEX).and(Actions::DROP_INDEX);
 
+pub enum AutomationAnswer {
+    /// The rows of a list.
+    Rows(Vec<Properties>),
+    /// A change that the client may make in the database of this gateway. It is not stored yet.
+    Change(Arc<Gateway>, AutomationChange),
+}
+
+/// A change of a job or a trigger. Each string is the name of one.
+pub enum AutomationChange {
+    CreateJob(String, Job),
+    CancelJob(String),
+    InstallTrigger(String, Trigger),
+    DropTrigger(String),
+    DropAllTriggers,
+    StopTrigger(String),
+    StartTrigger(String),
+}
+
+impl AutomationChange {
+    pub fn is_of_triggers(&self) -> bool {
+        !matches!(self, AutomationChange::CreateJob(..) | AutomationChange::CancelJob(_))
+    }
+
+    pub fn actions(&self) -> Actions {
+        if self.is_of_triggers() {
+            Actions::WRITING
+        } else {
+            MANAGING_JOBS
+        }
+    }
+
+    /// Returns the size of its names and texts.
+    pub fn bytes(&self) -> usize {
+        match self {
+            AutomationChange::CreateJob(name, Job { statement, .. })
+            | AutomationChange::InstallTrigger(name, Trigger { statement, .. }) => {
+                name.len() + statement.text.len() + statement.parameter_bytes()
+            }
+            AutomationChange::CancelJob(name)
+            | AutomationChange::DropTrigger(name)
+            | AutomationChange::StopTrigger(name)
+            | AutomationChange::StartTrigger(name) => name.len(),
+            AutomationChange::DropAllTriggers => 0,
+        }
+    }
+
+    /// Makes the change in a copy of the gateway's schema, and returns the rows of its procedure.
+    pub fn apply(&self, gateway: &Gateway, schema: &mut Schema) -> Result<Vec<Properties>, Failure> {
+        let mut all = schema.automation.clone();
+        let dropped_row = |(name, trigger): (String, Trigger)| trigger_row(&name, &trigger, false);
+        let rows = match self {
+            AutomationChange::CreateJob(name, job) => {
+                if !all.add_job(name, job.clone()) {
+                    return Err(refused(format!("a database has at most {MAX_JOBS} jobs: cancel some")));
+                }
+                vec![job_row(name, job, false)]
+            }
+            AutomationChange::CancelJob(name) => {
+                Vec::from_iter(all.jobs.remove(name).map(|job| job_row(name, &job, true)))
+            }
+            AutomationChange::InstallTrigger(name, trigger) => {
+                all.triggers.insert(name.clone(), trigger.clone());
+                if all.triggers.len() > MAX_TRIGGERS {
+                    return Err(refused(format!(
+                        "a database has at most {MAX_TRIGGERS} triggers: drop some"
+                    )));
+                }
+                vec![trigger_row(name, trigger, true)]
+            }
+            AutomationChange::DropTrigger(name) => Vec::from_iter(all.triggers.remove_entry(name).map(dropped_row)),
+            AutomationChange::DropAllTriggers => {
+                std::mem::take(&mut all.triggers).into_iter().map(dropped_row).collect()
+            }
+            AutomationChange::StopTrigger(name) | AutomationChange::StartTrigger(name) => {
+                Vec::from_iter(all.triggers.get_mut(name).map(|trigger| {
+                    trigger.is_paused = matches!(self, AutomationChange::StopTrigger(_));
+                    trigger_row(name, trigger, true)
+                }))
+            }
+        };
+        let bytes_before = schema.encode().len();
+        schema.set_automation(all);
+        let bytes = schema.encode().len();
+        if bytes > bytes_before {
+            let has_room = check_total_size(&gateway.schemas.catalogue(), Some(gateway.database()), bytes);
+            has_room
+                .map_err(|_| refused("the indexes, jobs and triggers of all databases fill their 2 MiB: drop some"))?;
+        }
+        Ok(rows)
+    }
+}
+
 impl Gateway {
-    /// Returns the rows of the procedure that has made the request.
+    /// Checks the request of a procedure. A list shows the changes of the commands that its transaction has deferred.
     pub(in crate::cypher) async fn answer_automation(
         self: &Arc<Self>,
         request: AutomationRequest,
         client: Client,
         rights: &dyn Rights,
-    ) -> Result<Vec<Properties>, Failure> {
-        match request {
-            AutomationRequest::CreateJob(new) => self.create_job(new, client, rights).await,
+        deferred: Option<&DeferredCommands>,
+    ) -> Result<AutomationAnswer, Failure> {
+        Ok(match request {
+            AutomationRequest::CreateJob(new) => {
+                AutomationAnswer::Change(self.clone(), self.check_job(new, client, rights).await?)
+            }
             AutomationRequest::CancelJob(name) => {
                 rights.require(&self.name, MANAGING_JOBS)?;
-                let removed = self.change_automation(|all| Ok(all.jobs.remove(&name))).await?;
-                Ok(Vec::from_iter(removed.map(|job| job_row(&name, &job, true))))
+                AutomationAnswer::Change(self.clone(), AutomationChange::CancelJob(name))
             }
             AutomationRequest::ListJobs => {
-                let schema = self.newest_schema().await?;
+                let schema = self.listed_schema(deferred).await?;
                 let jobs = schema.automation.jobs.iter().filter(|(_, job)| job.end.is_none());
-                Ok(jobs.map(|(name, job)| job_row(name, job, false)).collect())
+                AutomationAnswer::Rows(jobs.map(|(name, job)| job_row(name, job, false)).collect())
             }
-            AutomationRequest::ShowJobs => self.show_jobs(rights).await,
-            AutomationRequest::ShowTriggers => self.show_triggers().await,
+            AutomationRequest::ShowJobs => AutomationAnswer::Rows(self.show_jobs(rights).await?),
+            AutomationRequest::ShowTriggers => AutomationAnswer::Rows(self.show_triggers().await?),
             AutomationRequest::Triggers { database, request } => {
                 let gateway = match database {
                     Some(name) => open_for_triggers(&normal_database_name(&name), &request, rights).await?,
                     None => self.clone(),
                 };
-                gateway.answer_triggers(request, client).await
+                gateway.answer_triggers(request, client, deferred).await?
             }
-        }
+        })
     }
 
-    /// A list must show what another member has just changed.
     pub(super) async fn newest_schema(&self) -> Result<Arc<Schema>, Failure> {
+        self.listed_schema(None).await
+    }
+
+    /// A list must show what another member has just changed, or else what its own transaction has changed.
+    async fn listed_schema(&self, deferred: Option<&DeferredCommands>) -> Result<Arc<Schema>, Failure> {
+        if let Some(draft) = deferred.and_then(|deferred| deferred.schema_of(self)) {
+            return Ok(draft.clone());
+        }
         self.refresh_catalogue().await?;
         Ok(self.schemas.get()?.newest)
     }
 
-    async fn create_job(&self, new: NewJob, client: Client, rights: &dyn Rights) -> Result<Vec<Properties>, Failure> {
+    async fn check_job(&self, new: NewJob, client: Client, rights: &dyn Rights) -> Result<AutomationChange, Failure> {
         rights.require(&self.name, MANAGING_JOBS)?;
         // The job would continue after the right to impersonate is revoked.
         if rights.impersonated_by().is_some() {
@@ -81,16 +183,16 @@ impl Gateway {
             is_inherited: false,
             end: None,
         };
-        let add = |all: &mut Automation| match all.add_job(&new.name, job.clone()) {
-            true => Ok(()),
-            false => Err(refused(format!("a database has at most {MAX_JOBS} jobs: cancel some"))),
-        };
-        self.change_automation(add).await?;
-        Ok(vec![job_row(&new.name, &job, false)])
+        Ok(AutomationChange::CreateJob(new.name, job))
     }
 
-    async fn answer_triggers(&self, request: TriggerRequest, client: Client) -> Result<Vec<Properties>, Failure> {
-        let (changed, is_installed) = match request {
+    async fn answer_triggers(
+        self: Arc<Self>,
+        request: TriggerRequest,
+        client: Client,
+        deferred: Option<&DeferredCommands>,
+    ) -> Result<AutomationAnswer, Failure> {
+        let change = match request {
             TriggerRequest::Install { name, statement, phase } => {
                 let trigger = Trigger {
                     id: rand::random(),
@@ -98,31 +200,24 @@ impl Gateway {
                     named_phase: phase,
                     is_paused: false,
                 };
-                self.install_trigger(&name, &trigger, client).await?;
-                (vec![(name, trigger)], true)
+                self.check_trigger(&name, &trigger, client).await?;
+                AutomationChange::InstallTrigger(name, trigger)
             }
-            TriggerRequest::Drop(name) => {
-                let removed = self.change_automation(|all| Ok(all.triggers.remove_entry(&name)));
-                (Vec::from_iter(removed.await?), false)
-            }
-            TriggerRequest::DropAll => {
-                let removed = self.change_automation(|all| Ok(std::mem::take(&mut all.triggers)));
-                (Vec::from_iter(removed.await?), false)
-            }
-            TriggerRequest::Stop(name) => (self.pause_trigger(name, true).await?, true),
-            TriggerRequest::Start(name) => (self.pause_trigger(name, false).await?, true),
+            TriggerRequest::Drop(name) => AutomationChange::DropTrigger(name),
+            TriggerRequest::DropAll => AutomationChange::DropAllTriggers,
+            TriggerRequest::Stop(name) => AutomationChange::StopTrigger(name),
+            TriggerRequest::Start(name) => AutomationChange::StartTrigger(name),
             TriggerRequest::List => {
-                let triggers = self.newest_schema().await?.automation.triggers.clone();
-                (Vec::from_iter(triggers), true)
+                let schema = self.listed_schema(deferred).await?;
+                let triggers = schema.automation.triggers.iter();
+                let rows = triggers.map(|(name, trigger)| trigger_row(name, trigger, true));
+                return Ok(AutomationAnswer::Rows(rows.collect()));
             }
         };
-        let rows = changed
-            .iter()
-            .map(|(name, trigger)| trigger_row(name, trigger, is_installed));
-        Ok(rows.collect())
+        Ok(AutomationAnswer::Change(self, change))
     }
 
-    async fn install_trigger(&self, name: &str, trigger: &Trigger, client: Client) -> Result<(), Failure> {
+    async fn check_trigger(&self, name: &str, trigger: &Trigger, client: Client) -> Result<(), Failure> {
         let parameters = trigger_parameters(name, trigger, &Properties::new(), None);
         if let Some(reserved) = trigger
             .statement
@@ -140,26 +235,7 @@ impl Gateway {
                 "a trigger of the phase before is part of a transaction, and cannot commit batches: use the phase afterAsync",
             ));
         }
-        let install = |all: &mut Automation| {
-            all.triggers.insert(name.to_owned(), trigger.clone());
-            match all.triggers.len() <= MAX_TRIGGERS {
-                true => Ok(()),
-                false => Err(refused(format!(
-                    "a database has at most {MAX_TRIGGERS} triggers: drop some"
-                ))),
-            }
-        };
-        self.change_automation(install).await
-    }
-
-    async fn pause_trigger(&self, name: String, is_paused: bool) -> Result<Vec<(String, Trigger)>, Failure> {
-        let pause = |all: &mut Automation| {
-            Ok(all.triggers.get_mut(&name).map(|trigger| {
-                trigger.is_paused = is_paused;
-                (name.clone(), trigger.clone())
-            }))
-        };
-        Ok(Vec::from_iter(self.change_automation(pause).await?))
+        Ok(())
     }
 
     /// Refuses a statement that could never run, before it is stored.
@@ -177,36 +253,6 @@ impl Gateway {
         let checked = plan.check_database(&self.name).and_then(|()| plan.check(parameters));
         checked.map_err(|error| invalid(error.into()))?;
         Ok(plan)
-    }
-
-    /// Returns when every partition has the fence of the change.
-    async fn change_automation<T>(&self, change: impl Fn(&mut Automation) -> Result<T, Failure>) -> Result<T, Failure> {
-        self.check_level_of_automation()?;
-        let apply = |schema: &mut Schema| {
-            self.check_writable()?;
-            self.check_access(&schema.options)?;
-            let (mut changed, mut automation) = (schema.clone(), schema.automation.clone());
-            let outcome = change(&mut automation)?;
-            changed.set_automation(automation);
-            let bytes = changed.encode().len();
-            if bytes > schema.encode().len() {
-                let has_room = check_total_size(&self.schemas.catalogue(), Some(self.database()), bytes);
-                has_room.map_err(|_| {
-                    refused("the indexes, jobs and triggers of all databases fill their 2 MiB: drop some")
-                })?;
-            }
-            *schema = changed;
-            Ok::<_, Failure>((outcome, schema.version))
-        };
-        let unknown = |error| {
-            let message = format!("{error}; SHOW JOBS and SHOW TRIGGERS tell whether the change was made");
-            Failure::new(code::UNKNOWN_OUTCOME, message)
-        };
-        let (outcome, version) = self.schemas.change(apply).await.map_err(unknown)??;
-        let is_fenced = |_: &_| self.schemas.get().is_ok_and(|schema| schema.newest.fenced >= version);
-        self.wait_for_catalogue("the change is stored, but not every partition has it yet", is_fenced)
-            .await?;
-        Ok(outcome)
     }
 
     pub(crate) fn check_level_of_automation(&self) -> Result<(), Failure> {

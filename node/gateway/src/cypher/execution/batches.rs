@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 use std::mem;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use kotoba_cypher::{BatchOutcome, Changes, OnFailure};
@@ -33,6 +34,17 @@ pub(super) struct Batches {
 }
 
 impl Attempt {
+    /// Notes that a batch is about to commit, after which neither its statement nor its transaction may be repeated.
+    pub(super) fn note_batch(&mut self, changes: &Changes) -> Result<(), Failure> {
+        if !changes.is_empty() {
+            self.refuse_after_commands("write")?;
+            self.activity.note_effect();
+            let statement = &self.running().inputs.statement;
+            statement.is_unrepeatable.store(true, Ordering::Relaxed);
+        }
+        Ok(())
+    }
+
     /// The statement's grant covers the batch.
     pub(super) async fn commit_batch(
         &mut self,
@@ -126,6 +138,7 @@ impl Attempt {
 
     /// Commits a batch of `IN CONCURRENT TRANSACTIONS` on a thread of its own. Returns false if the batch needs locks.
     pub(super) fn start_commit(&mut self, changes: Changes) -> Result<bool, Failure> {
+        self.note_batch(&changes)?;
         self.transaction.changes = changes;
         if self.locking.locks.is_some() || self.wanted_locks()?.is_some() {
             self.forget_work();

@@ -58,7 +58,9 @@ impl Attempt {
             database: self.gateway.name.clone(),
             user: self.running().inputs.statement.user.clone(),
         };
-        self.transaction.changes.follow(&self.gateway.schemas.get()?.newest);
+        let newest = self.gateway.schemas.get()?.newest;
+        let schema = self.draft_of_rules().unwrap_or(newest);
+        self.transaction.changes.follow(&schema);
         let (statement, changes) = (
             self.running().inputs.statement.clone(),
             mem::take(&mut self.transaction.changes),

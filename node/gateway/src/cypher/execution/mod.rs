@@ -1,6 +1,7 @@
 //! One attempt at a transaction: its snapshot, what it has read and written, and the statement that runs.
 
 mod batches;
+mod commands;
 mod commit;
 mod constraints;
 mod environment;
@@ -34,6 +35,7 @@ pub use self::requests::read_alone;
 use self::statement::Running;
 use self::transaction::Transaction;
 use super::activity::Activity;
+use super::deferred::DeferredCommands;
 use super::{Failure, Notification, Options, code};
 use crate::Gateway;
 use crate::admission::Client;
@@ -67,6 +69,8 @@ pub struct Attempt {
     running: Option<Running>,
     batches: Batches,
     locking: Locking,
+    /// Only an explicit transaction that has run a command has this.
+    deferred: Option<Box<DeferredCommands>>,
     /// This is none if the transaction cannot run again.
     journal: Option<Journal>,
     is_replaying: bool,
@@ -96,6 +100,7 @@ impl Attempt {
             running: None,
             batches: Batches::default(),
             locking: Locking::default(),
+            deferred: None,
             journal: (!options.is_read_only).then(Journal::default),
             is_replaying: false,
             claims_unread: false,

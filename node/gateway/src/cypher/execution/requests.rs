@@ -1,10 +1,9 @@
-//! Answers what the procedures of a statement ask for, and runs commands.
+//! Answers what the procedures of a statement ask for.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use futures::future::BoxFuture;
-use kotoba_cypher::{AutomationRequest, Cell, Command, ConnectionRequest, Counters, ErrorKind, Handle, Reply, Request};
+use kotoba_cypher::{Cell, ConnectionRequest, ErrorKind, Handle, Reply, Request};
 use kotoba_graph::key::DatabaseId;
 use kotoba_graph::limits::shortened;
 use kotoba_graph::value::{Properties, Value};
@@ -20,11 +19,10 @@ use crate::admission::Client;
 use crate::changes::EventCursor;
 use crate::cypher::activity::Activity;
 use crate::cypher::audit::AuditedAction;
-use crate::cypher::automation::{describe_change, only_its_graph};
-use crate::cypher::command::{actions_of, describe};
+use crate::cypher::automation::only_its_graph;
 use crate::cypher::contention::Fingerprint;
+use crate::cypher::deferred::DeferredCommands;
 use crate::cypher::import::{read_csv, shown};
-use crate::cypher::index_options::configure;
 use crate::cypher::projections::RunningJob;
 use crate::cypher::{Failure, Options, Rights, code};
 
@@ -52,13 +50,16 @@ impl Attempt {
         {
             return Err(only_its_graph());
         }
-        Ok(match request {
+        let reply = match request {
             Request::Automation(request) => Reply::Maps(Box::pin(self.automate(*request, &statement)).await?),
             Request::OpenCsv { url, delimiter } => self.gateway.open_csv(self.client, &url, delimiter).await?,
             Request::ReadCsv(handle) => read_csv(handle).await?,
             Request::ReadText(request) => self.gateway.read_text(self.client, *request).await?,
             Request::Settings => Reply::Rows(statement.rights()?.settings()),
-            Request::List(listing) => Reply::Rows(statement.rights()?.list(listing).await?),
+            Request::List(listing) => {
+                let draft = self.deferred.as_deref().and_then(DeferredCommands::catalogue);
+                Reply::Rows(statement.rights()?.list(listing, draft).await?)
+            }
             Request::Status => Reply::Maps(vec![(self.gateway.status)().await]),
             Request::Transactions { terminate } => {
                 // A termination must not happen twice.
@@ -80,10 +81,10 @@ impl Attempt {
                 Reply::Done
             }
             Request::Command(command) => {
-                self.run_command(&command, &statement).await?;
+                Box::pin(self.run_command(&command, &statement)).await?;
                 Reply::Done
             }
-            Request::AwaitIndex(name) => Reply::Succeeded(self.gateway.await_searched_index(&name).await?),
+            Request::AwaitIndex(name) => Reply::Succeeded(self.await_searched_index(&name).await?),
             Request::RefuseSnapshot(index) => return Err(self.older_than_index(&index).await),
             Request::Sleep(time) => {
                 sleep(time).await;
@@ -151,50 +152,36 @@ impl Attempt {
                     .expect("the statement passes the handle that it was given");
                 Box::pin(job.next_page(&self.gateway, rows)).await?
             }
-        })
-    }
-
-    async fn automate(&mut self, request: AutomationRequest, statement: &Prepared) -> Result<Vec<Properties>, Failure> {
-        // A rollback does not undo a change, and another run could give other rows.
-        self.journal = None;
-        let change = describe_change(&request);
-        if change.is_some() && statement.is_read_only {
-            let message = "the statement changes a job or a trigger, but its transaction is read-only";
-            return Err(Failure::new(code::ACCESS_MODE, message));
-        }
-        statement.is_unrepeatable.fetch_or(change.is_some(), Ordering::Relaxed);
-        let outcome = self
-            .gateway
-            .answer_automation(request, self.client, statement.rights()?)
-            .await;
-        if let Some(change) = change {
-            self.audit_change(statement, change, outcome.as_ref().err());
-        }
-        outcome
-    }
-
-    fn audit_change(&mut self, statement: &Prepared, change: String, failure: Option<&Failure>) {
-        let detail = match failure {
-            None => change,
-            Some(failure) => format!("failed ({}): {change}", failure.code),
         };
-        self.audit(statement, AuditedAction::SchemaChange, &detail);
+        // A change of a projection has taken effect when its job gives the last page.
+        if matches!(reply, Reply::Job { job: None, .. }) && statement.is_unrepeatable.load(Ordering::Relaxed) {
+            self.activity.note_effect();
+        }
+        Ok(reply)
     }
 
+    pub(super) fn audit(&mut self, statement: &Prepared, action: AuditedAction, detail: &str) {
+        if let Some(detail) = self.bounded_audit_detail(action, detail)
+            && let Some(rights) = &statement.rights
+        {
+            self.activity
+                .audit(&**rights, action, &statement.without_literals, detail);
+        }
+    }
+
+    /// Returns what the audit log is to say of an action, if anything.
+    ///
     /// A statement can repeat an action for each of its rows, and chooses the detail, so both are bounded.
-    fn audit(&mut self, statement: &Prepared, action: AuditedAction, detail: &str) {
+    pub(super) fn bounded_audit_detail<'d>(&mut self, action: AuditedAction, detail: &'d str) -> Option<&'d str> {
         let earlier = &mut self.running().audited_actions;
         let repetitions = earlier.iter().filter(|other| **other == action).count();
         let detail = match repetitions {
             ..MAX_AUDITED_REPETITIONS => &detail[..detail.floor_char_boundary(MAX_AUDITED_DETAIL_BYTES)],
             MAX_AUDITED_REPETITIONS => "further actions of this kind in this statement are not logged",
-            _ => return,
+            _ => return None,
         };
         earlier.push(action);
-        if let Some(rights) = &statement.rights {
-            self.activity
-                .audit(&**rights, action, &statement.without_literals, detail);
-        }
+        Some(detail)
     }
 
     async fn start_job(&mut self, call: Call, statement: &Prepared) -> Result<Reply, Failure> {
@@ -238,57 +225,6 @@ impl Attempt {
         Ok(page.map_or(Reply::Done, Reply::Rows))
     }
 
-    /// A command takes effect at once, so its transaction cannot run again.
-    pub(super) async fn run_command(&mut self, command: &Command, statement: &Prepared) -> Result<Counters, Failure> {
-        self.journal = None;
-        let configured;
-        let command = match command {
-            Command::Create {
-                options: Some(text), ..
-            }
-            | Command::CreateLookupIndex {
-                options: Some(text), ..
-            } => {
-                configured = configure(command.clone(), self.evaluate(text, statement).await?)?;
-                &configured
-            }
-            _ => command,
-        };
-        let Command::Administration(command) = command else {
-            if let Some(rights) = &statement.rights {
-                rights.require(&self.gateway.name, actions_of(command))?;
-            }
-            let outcome = self.gateway.run_command(command, &statement.parameters).await;
-            if let Some(change) = describe(command, &statement.parameters) {
-                self.audit_change(statement, change, outcome.as_ref().err());
-            }
-            return outcome;
-        };
-        let mut options = Properties::new();
-        if let Some(text) = command.options() {
-            let Some(Value::Map(given)) = self.evaluate(text, statement).await?.and_then(Cell::into_value) else {
-                return Err(Failure::new(ErrorKind::Argument.code(), "OPTIONS must be a map"));
-            };
-            options = given;
-        }
-        let rights = statement.rights()?;
-        let has_changed = rights.administer(command, &statement.parameters, &options).await?;
-        Ok(Counters {
-            system_updates: has_changed.into(),
-            ..Counters::default()
-        })
-    }
-
-    /// Evaluates an expression with the parameters of a statement.
-    fn evaluate(&self, expression: &str, statement: &Prepared) -> BoxFuture<'static, Result<Option<Cell>, Failure>> {
-        let (gateway, client) = (self.gateway.clone(), self.client);
-        let (text, parameters) = (format!("RETURN {expression} AS value"), statement.parameters.clone());
-        Box::pin(async move {
-            let rows = read_alone(&gateway, client, &text, parameters, None, 1).await?;
-            Ok(rows.into_iter().flatten().next())
-        })
-    }
-
     async fn older_than_index(&mut self, name: &str) -> Failure {
         let name = shortened(name);
         if self.options.reading.as_of.is_some() {
@@ -304,7 +240,7 @@ impl Attempt {
 }
 
 impl Prepared {
-    fn rights(&self) -> Result<&dyn Rights, Failure> {
+    pub(super) fn rights(&self) -> Result<&dyn Rights, Failure> {
         self.rights.as_deref().ok_or_else(only_its_graph)
     }
 }

@@ -13,6 +13,7 @@ use kotoba_transaction::lock::LockSet;
 use kotoba_transaction::{Fetched, PATHS};
 use tokio::time::{Instant, timeout};
 
+use super::commands::schema_after_write;
 use super::optimism::Optimism;
 use super::replay::{Digest, Inputs};
 use super::{Attempt, Progress, SHORT_BYTES, over_time};
@@ -48,6 +49,8 @@ pub(super) struct Running {
     pub is_discarded: bool,
     /// No earlier statement of the transaction has changed anything.
     pub is_first_writer: bool,
+    /// The statement has changed the schema, a job or a trigger, which takes effect at the commit.
+    pub has_deferred: bool,
     /// The statement has ended, and has first given the rows that it had held back.
     pub done: Option<Progress>,
     /// The actions of this run that were given to the audit log.
@@ -76,8 +79,7 @@ impl Attempt {
         }
         let time_left = match &statement.plan.command {
             Some(_) if statement.plan.writes && !self.transaction.changes.is_empty() => {
-                let message = "a transaction that has written cannot change indexes or constraints: commit it first";
-                return Err(Failure::new(code::SCHEMA_BEHIND_WRITE, message));
+                return Err(schema_after_write());
             }
             // Each of its waits has a bound of its own.
             Some(_) => Duration::MAX,
@@ -102,6 +104,7 @@ impl Attempt {
             optimism: Optimism::default(),
             is_discarded: false,
             is_first_writer: self.transaction.changes.is_empty(),
+            has_deferred: false,
             done: None,
             audited_actions: Vec::new(),
         });
@@ -256,10 +259,7 @@ impl Attempt {
                 Step::Commit { changes, on_failure } => {
                     drop(turn);
                     views = None;
-                    let statement = &self.running().inputs.statement;
-                    statement
-                        .is_unrepeatable
-                        .fetch_or(!changes.is_empty(), Ordering::Relaxed);
+                    self.note_batch(&changes)?;
                     let outcome = Box::pin(self.commit_batch(*changes, on_failure)).await?;
                     let has_ended = !matches!(outcome, BatchOutcome::Again { .. });
                     run.committed(outcome);
@@ -293,6 +293,7 @@ impl Attempt {
                     self.running().fetched = None;
                     self.running().digest.add_counters(&counters);
                     drop(turn);
+                    self.check_writes_after_commands()?;
                     // Constraints are checked only after all triggers.
                     if self.is_explicit && self.running().inputs.statement.report.is_none() {
                         Box::pin(self.check_unique_values()).await?;

@@ -22,7 +22,7 @@ impl Session {
         if !plan.writes {
             activity.audit(&**rights, AuditedAction::Read, text, "");
         } else if activity.audit(&**rights, AuditedAction::Write, text, "") && plan.command.is_none() {
-            // A command has its own line, and no rollback undoes it.
+            // A command gets its own line when it takes effect.
             let pending = self.pending_outcome.get_or_insert_with(|| PendingOutcome {
                 activity,
                 rights: rights.clone(),

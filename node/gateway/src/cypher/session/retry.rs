@@ -158,11 +158,11 @@ pub(super) fn partly_committed(statement: &Prepared, failure: Failure) -> Failur
     if !statement.plan.needs_implicit_transaction && !statement.is_unrepeatable.load(Ordering::Relaxed) {
         return failure;
     }
-    let Failure { code, message } = failure;
-    let code = if code.starts_with("Neo.TransientError.") {
+    let code = if failure.is_retried() {
         code::PARTLY_COMMITTED
     } else {
-        code
+        failure.code
     };
+    let message = failure.message;
     Failure::new(code, format!("{message} (the batches before this one are committed)"))
 }

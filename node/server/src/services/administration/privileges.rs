@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use kotoba_cypher::PrivilegeVerb;
 use kotoba_gateway::cypher::Failure;
 use kotoba_graph::value::Value;
-use kotoba_state::meta::{ALL_DATABASES, Access, Actions, Privileges, RolePrivileges, is_reserved_role, user_of_scope};
+use kotoba_state::meta::{
+    ALL_DATABASES, Access, Actions, Catalogue, Privileges, RolePrivileges, is_reserved_role, user_of_scope,
+};
 
 use super::{forbidden, newest_catalogue, roles};
 use crate::access::Caller;
@@ -22,6 +24,7 @@ struct Entry<'a> {
 
 pub async fn list(
     caller: &Caller,
+    draft: Option<&Catalogue>,
     of_users: bool,
     mut names: Vec<String>,
     verb: Option<PrivilegeVerb>,
@@ -32,7 +35,7 @@ pub async fn list(
     if !of_users || names.iter().any(|name| name != caller.name()) {
         caller.require(ROLE_COMMAND).map_err(forbidden)?;
     }
-    let catalogue = newest_catalogue(caller).await?;
+    let catalogue = newest_catalogue(caller, draft).await?;
     let names = if names.is_empty() {
         roles::names_of_all(&catalogue)
     } else {

@@ -11,7 +11,7 @@ use kotoba_state::meta::{
     Privileges, Role, RoleChange, SYSTEM_DATABASE, check_database_name, check_user_name, is_reserved_role, user_scope,
 };
 
-use super::{database_name, endpoint_of, failure, forbidden, gateway_of, invalid, newest_catalogue, unless};
+use super::{AccessCommand, database_name, forbidden, gateway_of, invalid, newest_catalogue, unless};
 use crate::access::Caller;
 use crate::access::table::ROLE_COMMAND;
 
@@ -30,9 +30,14 @@ pub fn names_of_all(catalogue: &Catalogue) -> BTreeSet<String> {
         .collect()
 }
 
-pub async fn list(caller: &Caller, with_users: bool, is_populated: bool) -> Result<Vec<Vec<Value>>, Failure> {
+pub async fn list(
+    caller: &Caller,
+    draft: Option<&Catalogue>,
+    with_users: bool,
+    is_populated: bool,
+) -> Result<Vec<Vec<Value>>, Failure> {
     caller.require(ROLE_COMMAND).map_err(forbidden)?;
-    let catalogue = newest_catalogue(caller).await?;
+    let catalogue = newest_catalogue(caller, draft).await?;
     let mut members = BTreeMap::from_iter(names_of_all(&catalogue).into_iter().map(|role| (role, Vec::new())));
     for user in catalogue.access.users.keys() {
         for role in catalogue.access.roles_of(user) {
@@ -58,10 +63,14 @@ pub async fn list(caller: &Caller, with_users: bool, is_populated: bool) -> Resu
     Ok(rows)
 }
 
-pub async fn run(caller: &Caller, command: &RoleCommand, parameters: &Properties) -> Result<bool, Failure> {
-    caller.require(ROLE_COMMAND).map_err(forbidden)?;
+/// Returns none if the command changes nothing.
+pub fn plan(
+    caller: &Caller,
+    catalogue: &Catalogue,
+    command: &RoleCommand,
+    parameters: &Properties,
+) -> Result<Option<AccessCommand>, Failure> {
     gateway_of(caller)?.check_level_of_databases()?;
-    let catalogue = newest_catalogue(caller).await?;
     let known = &catalogue.access.roles;
     let resolve = |name: &Argument| name.resolve(parameters).map(str::to_owned);
     let resolve_all = |names: &[Argument]| names.iter().map(resolve).collect::<Result<Vec<_>, _>>();
@@ -108,7 +117,7 @@ pub async fn run(caller: &Caller, command: &RoleCommand, parameters: &Properties
                 None => vec![ALL_DATABASES.to_owned()],
                 Some(names) => names
                     .iter()
-                    .map(|name| privileged_database(&catalogue, *verb, name, parameters))
+                    .map(|name| privileged_database(catalogue, *verb, name, parameters))
                     .collect::<Result<_, _>>()?,
             };
             let roles = resolve_all(roles)?;
@@ -123,7 +132,7 @@ pub async fn run(caller: &Caller, command: &RoleCommand, parameters: &Properties
         }
         RoleCommand::Impersonation { verb, users, roles } => {
             let users = users.as_deref().map(resolve_all).transpose()?;
-            impersonation_change(&catalogue, *verb, users, resolve_all(roles)?)?
+            impersonation_change(catalogue, *verb, users, resolve_all(roles)?)?
         }
     };
     let detail = describe(&change);
@@ -133,12 +142,13 @@ pub async fn run(caller: &Caller, command: &RoleCommand, parameters: &Properties
         }
         _ => SYSTEM_DATABASE,
     };
-    let (endpoint, caller) = (endpoint_of(caller), caller.clone().about(database));
-    endpoint
-        .change_as(caller, ROLE_COMMAND, AccessChange::Role(change), &detail)
-        .await
-        .map_err(failure)?;
-    Ok(true)
+    Ok(Some(AccessCommand {
+        call: ROLE_COMMAND,
+        database: Some(database.to_owned()),
+        detail,
+        created_user: None,
+        change: AccessChange::Role(change),
+    }))
 }
 
 /// Returns the change of the privilege `IMPERSONATE` for some users, or else for all. As in Neo4j, the users need not exist yet.

@@ -8,8 +8,10 @@ use kotoba_state::meta::{
     RoleChange, check_database_name, check_user_name,
 };
 
-use super::{database_name, endpoint_of, failure, forbidden, gateway_of, invalid, newest_catalogue, unless};
-use crate::access::table::{OWN_PASSWORD, USER_COMMAND};
+use super::{
+    AccessCommand, database_name, endpoint_of, failure, forbidden, gateway_of, invalid, newest_catalogue, unless,
+};
+use crate::access::table::{Call, OWN_PASSWORD, USER_COMMAND};
 use crate::access::{Caller, databases_of_user};
 
 /// Returns the role of a user who was created without one.
@@ -25,9 +27,9 @@ fn role_of_new_users(catalogue: &Catalogue) -> Role {
     }
 }
 
-pub async fn list(caller: &Caller) -> Result<Vec<Vec<Value>>, Failure> {
+pub async fn list(caller: &Caller, draft: Option<&Catalogue>) -> Result<Vec<Vec<Value>>, Failure> {
     caller.require(USER_COMMAND).map_err(forbidden)?;
-    let catalogue = newest_catalogue(caller).await?;
+    let catalogue = newest_catalogue(caller, draft).await?;
     let access = &catalogue.access;
     let row = |name: &String| {
         let databases = |needed| {
@@ -48,14 +50,22 @@ pub async fn list(caller: &Caller) -> Result<Vec<Vec<Value>>, Failure> {
     Ok(access.users.keys().map(row).collect())
 }
 
-/// Returns whether the command has changed anything.
-pub async fn run(caller: &Caller, command: &UserCommand, parameters: &Properties) -> Result<bool, Failure> {
-    let call = match command {
+pub fn call_of(command: &UserCommand) -> Call {
+    match command {
         UserCommand::ChangeOwnPassword { .. } => OWN_PASSWORD,
         UserCommand::Create { .. } | UserCommand::Alter { .. } | UserCommand::Drop { .. } => USER_COMMAND,
-    };
-    caller.require(call).map_err(forbidden)?;
-    let catalogue = newest_catalogue(caller).await?;
+    }
+}
+
+/// Returns none if the command changes nothing.
+pub async fn plan(
+    caller: &Caller,
+    catalogue: &Catalogue,
+    command: &UserCommand,
+    parameters: &Properties,
+) -> Result<Option<AccessCommand>, Failure> {
+    let call = call_of(command);
+    let mut created_user = None;
     let (users, profiles) = (&catalogue.access.users, &catalogue.access.roles.profiles);
     let mut of_profile = Vec::new();
     let endpoint = endpoint_of(caller);
@@ -89,11 +99,9 @@ pub async fn run(caller: &Caller, command: &UserCommand, parameters: &Properties
                 of_profile.push(RoleChange::ResetProfile { user: name.to_owned() });
             }
             of_profile.extend(profile_changes(name, None, settings, parameters)?);
-            let role = role_of_new_users(&catalogue);
+            let role = role_of_new_users(catalogue);
             let change = set(name, Some(role), Some(hash(password).await?));
-            if users.contains_key(name) {
-                gateway_of(caller)?.end_jobs_of(name).await?;
-            }
+            created_user = Some(name.to_owned());
             (
                 change,
                 format!("user {name}: the role is {}, the password is set", role.name()),
@@ -117,7 +125,7 @@ pub async fn run(caller: &Caller, command: &UserCommand, parameters: &Properties
                     set(name, None, Some(hash(password).await?)),
                     format!("user {name}: the password is set"),
                 ),
-                None if of_profile.is_empty() => return Ok(false),
+                None if of_profile.is_empty() => return Ok(None),
                 None => (
                     AccessChange::All(Vec::new()),
                     format!("user {name}: the password stays"),
@@ -162,11 +170,13 @@ pub async fn run(caller: &Caller, command: &UserCommand, parameters: &Properties
             detail,
         )
     };
-    endpoint
-        .change_as(caller.clone(), call, change, &detail)
-        .await
-        .map_err(failure)?;
-    Ok(true)
+    Ok(Some(AccessCommand {
+        change,
+        created_user,
+        call,
+        database: None,
+        detail,
+    }))
 }
 
 /// Returns the changes of what a user has beside a password.

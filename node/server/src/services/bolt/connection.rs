@@ -14,7 +14,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::Poll;
 use std::time::Duration;
 
-use kotoba_bolt::{Answer, HANDSHAKE_BYTES, MAGIC, Metadata, Packer, Request, Version, footprint, is_commit, is_reset};
+use kotoba_bolt::{Answer, HANDSHAKE_BYTES, MAGIC, Metadata, Packer, Request, Version, footprint, is_reset};
 use kotoba_gateway::admission::{Client, Grant, on_own_thread};
 use kotoba_gateway::cypher::{Failure, Session, Statement, code};
 use kotoba_graph::value::Value;
@@ -45,7 +45,7 @@ const IDLE_WITHIN: Duration = Duration::from_secs(2 * 3_600);
 const COUNTED_FROM: usize = 64 << 10;
 /// A longer message is counted and decoded on a thread of its own.
 const IN_PLACE_BYTES: usize = 64 << 10;
-/// For the last frame of a WebSocket.
+/// For the last answers, and for the last frame of a WebSocket.
 const CLOSE_WITHIN: Duration = Duration::from_secs(1);
 const NOT_BOLT: &[u8] =
     b"HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\nThis port speaks Bolt: connect with bolt:// or neo4j://\n";
@@ -157,6 +157,7 @@ pub async fn serve(
         inbox.is_logged_in = !matches!(peer.state, State::Connected | State::Greeted);
         inbox.client = peer.client;
         let is_open = peer.session.as_ref().is_some_and(|session| !session.is_idle());
+        let has_taken_effect = peer.is_in_transaction() && peer.session.as_ref().is_some_and(Session::has_taken_effect);
         let deadline = match (inbox.is_logged_in || peer.session.is_some(), is_open) {
             (false, _) => login_by,
             (true, true) => Instant::now() + PATIENCE,
@@ -166,7 +167,7 @@ pub async fn serve(
         let received = if is_open {
             tokio::select! {
                 biased;
-                () = peer.leaving.ends_transaction() => None,
+                () = peer.leaving.ends_transaction(has_taken_effect) => None,
                 received = received => Some(received),
                 () = release_when_terminated(&mut peer.session) => {
                     peer.grants.clear();
@@ -174,10 +175,12 @@ pub async fn serve(
                 }
             }
         } else {
+            // A driver would repeat an expired transaction if it found its connection closed, although batches may be committed.
+            let outlasts_impairment = peer.serves_weak_reads || peer.state == State::Expired;
             tokio::select! {
                 biased;
                 received = received => Some(received),
-                () = peer.leaving.ends_idle_connection(peer.serves_weak_reads) => None,
+                () = peer.leaving.ends_idle_connection(outlasts_impairment) => None,
             }
         };
         match received {
@@ -185,15 +188,19 @@ pub async fn serve(
             Some(Err(_)) if is_open => peer.reset(State::Expired),
             // The client reads this as the answer to its next request. If that is its COMMIT, a closed connection alone would leave
             // the outcome unknown.
-            None if peer.is_in_transaction() => peer.fail(&leaving::stopping(), State::Dismissed),
+            None if peer.is_in_transaction() => peer.fail(leaving::stopping(), State::Dismissed),
             Some(Err(_)) | None => peer.state = State::Closed,
         }
-        if inbox.is_empty() || peer.state.has_ended() || peer.out.is_full() {
+        if peer.handle.closes_after_answer() && peer.session.as_ref().is_none_or(Session::is_idle) {
+            peer.state = State::Dismissed;
+        }
+        if !peer.state.has_ended() && (inbox.is_empty() || peer.out.is_full()) {
             peer.out.flush().await?;
         }
     }
     let is_dismissed = peer.state == State::Dismissed;
     peer.reset(State::Closed);
+    timeout(CLOSE_WITHIN, peer.out.flush()).await??;
     timeout(CLOSE_WITHIN, peer.out.stream.shutdown()).await??;
     if is_dismissed {
         // Closing a socket with unread input resets the connection, and the client could then lose the failure.
@@ -267,7 +274,6 @@ impl Peer {
         let is_committing = self.session.as_ref().map(Session::is_committing).unwrap_or_default();
         // Drivers repeat explicit transactions at another member. They do not repeat a statement that is its own transaction.
         let can_be_repeated = self.is_in_transaction();
-        let may_commit = received.as_ref().is_ok_and(|message| is_commit(&message.bytes));
         let outcome = {
             let given_up = self.leaving.ends_request();
             let turns_slow = self.leaving.turns_slow();
@@ -275,18 +281,17 @@ impl Peer {
             if is_logged_in {
                 tokio::select! {
                     biased;
-                    outcome = interruptible(handling, inbox.interrupted(), &is_committing) => Some(outcome),
-                    failure = turns_slow, if can_be_repeated => (!may_commit).then_some(Some(Err(failure))),
-                    () = given_up => None,
+                    outcome = interruptible(handling, inbox.interrupted(), &is_committing) => Ok(outcome),
+                    cause = turns_slow, if can_be_repeated => Err(cause),
+                    cause = given_up => Err(cause),
                 }
             } else {
-                Some(Some(handling.await))
+                Ok(Some(handling.await))
             }
         };
-        // The request may have committed. Only a connection that closes without an answer tells a driver so.
-        let Some(outcome) = outcome else {
-            self.session.iter().for_each(Session::abandon);
-            return self.reset(State::Closed);
+        let outcome = match outcome {
+            Ok(outcome) => outcome,
+            Err(cause) => return self.give_up(cause, can_be_repeated),
         };
         match outcome.unwrap_or_else(|| {
             Err(Failure::new(
@@ -297,9 +302,9 @@ impl Peer {
             Ok(_) if self.state == State::Closed => {}
             Ok(metadata) => self.out.put(Answer::Success(&metadata)),
             Err(failure) => match self.leaving.instead_of(&failure) {
-                Some(failure) => self.fail(&failure, State::Dismissed),
-                None if is_logged_in && self.state != State::Closed => self.fail(&failure, State::Failed),
-                None => self.fail(&failure, State::Closed),
+                Some(failure) => self.fail(failure, State::Dismissed),
+                None if is_logged_in && self.state != State::Closed => self.fail(failure, State::Failed),
+                None => self.fail(failure, State::Closed),
             },
         }
         if self.session.as_ref().is_none_or(Session::has_no_result) {
@@ -307,7 +312,21 @@ impl Peer {
         }
     }
 
-    fn fail(&mut self, Failure { code, message }: &Failure, state: State) {
+    /// Ends the connection in the middle of a request. Some drivers repeat a transaction whose connection closes without an
+    /// answer, even during its commit.
+    fn give_up(&mut self, cause: Failure, was_in_transaction: bool) {
+        match self.session.as_ref().map(|session| session.abandon(cause)) {
+            Some(failure) if was_in_transaction || !failure.is_retried() => self.fail(failure, State::Dismissed),
+            // The request may be sending the last rows of a statement that has committed, so no failure may say otherwise.
+            Some(_) | None => self.reset(State::Closed),
+        }
+    }
+
+    fn fail(&mut self, failure: Failure, state: State) {
+        let Failure { code, message } = &match &self.session {
+            Some(session) => session.reported(failure),
+            None => failure,
+        };
         self.requests.failed_with("Bolt", (*code).to_owned());
         self.out.put(Answer::Failure { code, message });
         self.reset(state);
@@ -323,6 +342,9 @@ impl Peer {
         let message = received?;
         let bytes = message.bytes.len();
         let _timer = self.requests.begin("Bolt");
+        if self.is_in_transaction() {
+            self.leaving.check_open_transaction()?;
+        }
         match (self.state, self.decode(message).await?) {
             (_, Request::Goodbye) => self.state = State::Closed,
             (State::Connected, Request::Hello(extra)) => return self.hello(extra).await,

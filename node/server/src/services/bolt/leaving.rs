@@ -6,7 +6,8 @@
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use kotoba_gateway::cypher::{Failure, code};
+use futures::future::BoxFuture;
+use kotoba_gateway::cypher::{Failure, Session, code};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
@@ -16,7 +17,12 @@ use crate::member::fitness::Impairment;
 
 const STOPPING: &str = "this member is shutting down";
 /// Transactions that are open when the member stops get this long to end.
-pub const TRANSACTIONS_END_WITHIN: Duration = Duration::from_secs(5);
+const TRANSACTIONS_END_WITHIN: Duration = Duration::from_secs(5);
+/// Requests that are under way get this long, so that a commit which began at the last moment can end.
+const REQUESTS_END_WITHIN: Duration = Duration::from_secs(7);
+/// The member waits this long for the next request of a transaction that has taken effect, to answer it with a failure. The
+/// drivers for Java and JavaScript repeat a transaction whose connection was closed while they sent nothing.
+pub const DRIVERS_END_WITHIN: Duration = Duration::from_secs(20);
 
 /// A request that is under way gets this long to end, after the member has found that its disk hangs.
 const STALLED_REQUESTS_END_WITHIN: Duration = Duration::from_secs(2);
@@ -56,13 +62,16 @@ pub fn receive_timeout(process: &Process, driver: &str) -> Duration {
 pub struct Leaving {
     stop: CancellationToken,
     stopped_at: Arc<OnceLock<Instant>>,
+    /// The session of a member that has ended would wait for every timeout. A new connection is told the reason.
+    end_of_member: CancellationToken,
     refusal: watch::Receiver<Option<Impairment>>,
 }
 
 impl Leaving {
     pub fn new(process: &Process) -> Self {
         Leaving {
-            stop: process.clients_cancel.clone(),
+            stop: process.clients_cancel.child_token(),
+            end_of_member: process.next_end_of_member(),
             stopped_at: process.clients_cancelled_at.clone(),
             refusal: process.fitness.watch_refusal(),
         }
@@ -79,21 +88,37 @@ impl Leaving {
         };
         tokio::select! {
             () = self.stop.cancelled() => {}
+            () = self.end_of_member.cancelled() => {}
             () = impairment_begins, if !serves_weak_reads => {}
         }
     }
 
-    /// Completes when the member stops, and the open transaction has had its time.
-    pub async fn ends_transaction(&self) {
-        self.stop.cancelled().await;
-        sleep_until(*self.stopped_at.get_or_init(Instant::now) + TRANSACTIONS_END_WITHIN).await;
+    /// Completes when the member stops or ends, and no longer waits for the client of an open transaction.
+    pub async fn ends_transaction(&self, has_taken_effect: bool) {
+        if has_taken_effect {
+            return after_stop(&self.stop, &self.stopped_at, DRIVERS_END_WITHIN).await;
+        }
+        let is_over = after_stop(&self.stop, &self.stopped_at, TRANSACTIONS_END_WITHIN);
+        self.end_of_member.run_until_cancelled(is_over).await;
     }
 
-    /// Returns a future that completes when a request should be given up, because it may be waiting for a disk that hangs.
-    pub fn ends_request(&self) -> impl Future<Output = ()> + use<> {
+    /// Refuses a request of an open transaction that has had its time.
+    pub fn check_open_transaction(&self) -> Result<(), Failure> {
+        let is_over = |stopped_at: &Instant| stopped_at.elapsed() >= TRANSACTIONS_END_WITHIN;
+        if self.stopped_at.get().is_some_and(is_over) || self.end_of_member.is_cancelled() {
+            return Err(Failure::new(code::UNAVAILABLE, STOPPING));
+        }
+        Ok(())
+    }
+
+    /// Returns a future that gives the cause when a request should be given up: the member stops or ends, or its disk hangs.
+    pub fn ends_request(&self) -> impl Future<Output = Failure> + use<> {
         let mut refusal = self.refusal.clone();
+        let stop = self.stop.clone();
+        let stopped_at = self.stopped_at.clone();
+        let end_of_member = self.end_of_member.clone();
         let is_stalled = |refusal: &Option<Impairment>| *refusal == Some(Impairment::StalledDisk);
-        async move {
+        let disk_hangs = async move {
             while refusal.wait_for(is_stalled).await.is_ok() {
                 sleep(STALLED_REQUESTS_END_WITHIN).await;
                 if is_stalled(&refusal.borrow()) {
@@ -101,7 +126,29 @@ impl Leaving {
                 }
             }
             std::future::pending().await
+        };
+        async move {
+            let cause = tokio::select! {
+                () = disk_hangs => Impairment::StalledDisk.refusal(),
+                () = after_stop(&stop, &stopped_at, REQUESTS_END_WITHIN) => STOPPING.to_owned(),
+                () = end_of_member.cancelled() => STOPPING.to_owned(),
+            };
+            Failure::new(code::UNAVAILABLE, cause)
         }
+    }
+
+    /// Makes a call of a session, unless it has to be given up. This is for protocols whose clients cannot interrupt it.
+    pub async fn call<T>(
+        &self,
+        session: &mut Session,
+        call: impl FnOnce(&mut Session) -> BoxFuture<'_, Result<T, Failure>>,
+    ) -> Result<T, Failure> {
+        let cause = tokio::select! {
+            biased;
+            outcome = call(session) => return outcome,
+            cause = self.ends_request() => cause,
+        };
+        Err(session.abandon(cause))
     }
 
     /// Returns a future that completes when this member is slow. A transaction would then end sooner at another member.
@@ -155,8 +202,14 @@ impl Leaving {
     }
 }
 
+/// Completes so long after the member has begun to stop.
+async fn after_stop(stop: &CancellationToken, stopped_at: &OnceLock<Instant>, delay: Duration) {
+    stop.cancelled().await;
+    sleep_until(*stopped_at.get_or_init(Instant::now) + delay).await;
+}
+
 pub fn stopping() -> Failure {
-    let message = format!("{STOPPING}, and the transaction was not applied: run it again at another member");
+    let message = format!("{STOPPING}, and the transaction was not committed: run it at another member");
     Failure::new(code::UNAVAILABLE, message)
 }
 

@@ -14,12 +14,11 @@ pub(super) mod route;
 mod websocket;
 
 use std::io;
-use std::pin::pin;
 use std::sync::Arc;
 
 use axum::Router;
 use futures::StreamExt;
-use futures::future::{BoxFuture, Either, select};
+use futures::future::BoxFuture;
 use kotoba_gateway::admission::Client;
 use kotoba_gateway::cypher::{Failure, Session, code};
 use tokio::net::TcpListener;
@@ -31,7 +30,7 @@ use tracing::debug;
 
 pub use self::connection::Accepted;
 use self::connection::LOGIN_WITHIN;
-pub use self::leaving::{Leaving, TRANSACTIONS_END_WITHIN, refuse_transaction};
+pub use self::leaving::{DRIVERS_END_WITHIN, Leaving, refuse_transaction};
 pub use self::websocket::Upgrade;
 use crate::access::Authorizer;
 use crate::listen::{self, Connection};
@@ -78,10 +77,8 @@ impl Bolt {
                 Some(served) = accepted.next() => served,
                 Some(upgrade) = upgrades.recv() => self.clone().serve_websocket(upgrade),
             };
-            // The session of a member that has ended would wait for every timeout. A new connection is told the reason.
-            let end_of_member = self.process.next_end_of_member();
             connections.spawn(async {
-                if let Either::Left((Err(error), _)) = select(served, pin!(end_of_member)).await {
+                if let Err(error) = served.await {
                     debug!(%error, "a Bolt connection has ended");
                 }
             });

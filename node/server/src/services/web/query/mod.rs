@@ -20,7 +20,7 @@ use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{MethodRouter, post};
 use kotoba_gateway::admission::Client;
-use kotoba_gateway::cypher::{Failure, Options, Statement, code};
+use kotoba_gateway::cypher::{Failure, Options, Session, Statement, code};
 use kotoba_state::meta::normal_database_name;
 use serde::Deserialize;
 use serde_json::json;
@@ -117,7 +117,8 @@ async fn respond(web: Web, action: Action, named: Named, request: Request, outbo
 /// Returns the response to a request that was not admitted.
 pub fn refuse(web: &Web, request: &Request, failure: &Failure) -> Response {
     let media = Media::accepted_by(text(request, header::ACCEPT));
-    failed(web, failure, media.unwrap_or(Media::PLAIN))
+    let failure = web.transactions.reported(request.uri().path(), failure.clone());
+    failed(web, &failure, media.unwrap_or(Media::PLAIN))
 }
 
 /// Counts a failure, and returns it as the client is to hear it.
@@ -149,9 +150,13 @@ struct Entered {
 async fn enter(web: &Web, named: &Named, request: &mut Request) -> Result<Entered, Failure> {
     let caller = request.extensions().get::<Caller>().cloned();
     let caller = caller.ok_or_else(|| Failure::new(code::BROKEN, "the request has not been authorised"))?;
-    let client = web.client(request).ok_or_else(|| Failure::new(code::BUSY, TOO_MANY))?;
+    let Some(client) = web.client(request) else {
+        let failure = Failure::new(code::BUSY, TOO_MANY);
+        return Err(web.transactions.reported(request.uri().path(), failure));
+    };
     if web.process.clients_cancel.is_cancelled() {
-        return Err(Failure::new(code::UNAVAILABLE, "this member is stopping"));
+        let failure = Failure::new(code::UNAVAILABLE, "this member is stopping");
+        return Err(web.transactions.reported(request.uri().path(), failure));
     }
     web.process
         .connections
@@ -231,7 +236,28 @@ async fn perform(
         return Ok(());
     }
     answer.outbox.client = client;
-    let asked = request::read(request, client, &web.process.admission, request::decode).await?;
+    let performed = perform_in(web, action, &caller, &mut open, request, answer).await;
+    performed.map_err(|failure| open.session.reported(failure))?;
+    if matches!(action, Action::Begin | Action::Continue) {
+        let id = named
+            .transaction
+            .unwrap_or_else(|| uuid::Uuid::new_v4().simple().to_string());
+        let expires = web.transactions.keep(caller.name(), &id, open);
+        answer.add("transaction", json!({"id": id, "expires": format!("{expires:.0}")}));
+    }
+    Ok(())
+}
+
+/// Does what a request asks of its session.
+async fn perform_in(
+    web: &Web,
+    action: Action,
+    caller: &Caller,
+    open: &mut Open,
+    request: Request,
+    answer: &mut Answer,
+) -> Result<(), Failure> {
+    let asked = request::read(request, answer.outbox.client, &web.process.admission, request::decode).await?;
     let has_statement = !asked.statement.text.trim().is_empty();
     if action == Action::Run {
         asked.options.check_implicit()?;
@@ -239,7 +265,7 @@ async fn perform(
             return Err(invalid(r#"the body has no statement: send {"statement": "RETURN 1"}"#));
         }
     }
-    let (acting, options) = apply_options(web, action, &caller, &mut open, asked.options).await?;
+    let (acting, options) = apply_options(web, action, caller, open, asked.options).await?;
     if action == Action::Begin {
         open.session.begin(options, &acting)?;
     }
@@ -247,7 +273,7 @@ async fn perform(
         run(
             web,
             acting,
-            &mut open,
+            open,
             asked.statement,
             options,
             asked.wants_counters,
@@ -255,16 +281,9 @@ async fn perform(
         )
         .await?;
     }
-    match action {
-        Action::Run | Action::Rollback => {}
-        Action::Commit => answer.bookmark(open.session.commit().await?),
-        Action::Begin | Action::Continue => {
-            let id = named
-                .transaction
-                .unwrap_or_else(|| uuid::Uuid::new_v4().simple().to_string());
-            let expires = web.transactions.keep(caller.name(), &id, open);
-            answer.add("transaction", json!({"id": id, "expires": format!("{expires:.0}")}));
-        }
+    if action == Action::Commit {
+        let leaving = Leaving::new(&web.process);
+        answer.bookmark(leaving.call(&mut open.session, Session::commit).await?);
     }
     Ok(())
 }
@@ -283,8 +302,11 @@ async fn run(
     let (_, names) = open.session.run(statement, options, Arc::new(caller)).await?;
     answer.add("resultAvailableAfter", elapsed_ms());
     answer.fields(&names).await?;
+    let leaving = Leaving::new(&web.process);
     loop {
-        let page = open.session.pull(None, PAGE_ROWS).await?;
+        let page = leaving
+            .call(&mut open.session, |session| session.pull(None, PAGE_ROWS))
+            .await?;
         web.metrics.requests.query_rows.inc_by(page.rows.len() as u64);
         answer.rows(&page.rows).await?;
         if let Some(mut summary) = page.summary {

@@ -92,13 +92,11 @@ where
     let response = match begun {
         Some(response) => {
             let leaving = Leaving::new(&web.process);
-            let end_of_member = web.process.next_end_of_member();
             web.requests.spawn(async move {
                 tokio::select! {
                     () = work => {}
                     () = abandoned.cancelled() => {}
-                    () = leaving.ends_transaction() => {}
-                    () = end_of_member => {}
+                    () = leaving.ends_transaction(false) => {}
                 }
             });
             response

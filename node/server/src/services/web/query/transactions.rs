@@ -55,6 +55,18 @@ impl Transactions {
             .ok_or_else(|| Failure::new(NOT_FOUND, message))
     }
 
+    /// Returns the failure of a request that was refused before it could take the transaction that its path names.
+    pub(super) fn reported(&self, path: &str, failure: Failure) -> Failure {
+        let id = path.split('/').skip_while(|part| *part != "tx").nth(1);
+        let Some(id) = id.filter(|_| failure.is_retried()) else {
+            return failure;
+        };
+        match self.waiting().iter().find(|((.., own), _)| own == id) {
+            Some((_, (open, _))) => open.session.reported(failure),
+            None => failure,
+        }
+    }
+
     /// Returns the time at which it expires.
     pub(super) fn keep(&self, user: &str, id: &str, open: Open) -> jiff::Timestamp {
         self.waiting().insert(

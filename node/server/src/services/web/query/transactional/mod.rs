@@ -30,7 +30,7 @@ use super::outbox::{Outbox, deliver};
 use super::transactions::NOT_FOUND;
 use super::{Action, Entered, Named, PAGE_ROWS, apply_options, enter, preflight};
 use crate::access::Caller;
-use crate::services::bolt::metadata;
+use crate::services::bolt::{Leaving, metadata};
 use crate::services::web::{Web, base_url};
 
 /// The label of its metrics.
@@ -97,13 +97,14 @@ async fn respond(web: Web, action: Action, named: Named, mut request: Request, m
             web: &web,
             acting: Arc::new(acting),
             session: &mut open.session,
+            leaving: Leaving::new(&web.process),
             options,
         };
         runner
             .run_all(action, std::mem::take(&mut asked.statements), &mut results)
             .await
     };
-    let failure = performed.await.err();
+    let failure = performed.await.err().map(|failure| open.session.reported(failure));
     let mut outbox = results.finish(&web, failure.as_ref());
     if !matches!(action, Action::Run | Action::Rollback) {
         add(&mut outbox, "commit", format!("{url}/commit").into());
@@ -194,6 +195,7 @@ struct Runner<'a> {
     web: &'a Web,
     acting: Arc<Caller>,
     session: &'a mut Session,
+    leaving: Leaving,
     options: Options,
 }
 
@@ -223,14 +225,17 @@ impl Runner<'_> {
             added?;
         }
         if matches!(action, Action::Commit | Action::Run) && !is_alone {
-            results.bookmark = Some(self.session.commit().await?);
+            results.bookmark = Some(self.leaving.call(self.session, Session::commit).await?);
         }
         Ok(())
     }
 
     async fn write_rows(&mut self, number: u64, wanted: Wanted, outbox: &mut Outbox) -> Result<Summary, Failure> {
         loop {
-            let page = self.session.pull(Some(number), PAGE_ROWS).await?;
+            let page = self
+                .leaving
+                .call(self.session, |session| session.pull(Some(number), PAGE_ROWS))
+                .await?;
             self.web.metrics.requests.query_rows.inc_by(page.rows.len() as u64);
             let ends = &self.missing_ends(if wanted.graph { &page.rows } else { &[] }).await?;
             for row in &page.rows {

@@ -106,6 +106,37 @@ impl Gateway {
         Ok(has_changed)
     }
 
+    /// Switches jobs and expiry off in every database that has any, and returns their names. A follower runs none anyway.
+    ///
+    /// This does not wait for the fences, so it must be called before any member runs jobs.
+    pub async fn switch_all_jobs_off(&self) -> Result<Vec<String>, ReadError> {
+        let catalogue = self.schemas.catalogue();
+        if catalogue.is_follower() {
+            return Ok(Vec::new());
+        }
+        let online = catalogue.databases.existing().filter(|(_, row)| row.is_online());
+        let others: Vec<_> = online
+            .filter_map(|(number, _)| self.other_database(number).ok())
+            .collect();
+        let mut databases = vec![self];
+        databases.extend(others.iter().map(Arc::as_ref));
+        let mut names = Vec::new();
+        for database in databases {
+            let schema = database.schemas.get()?.newest;
+            if schema.has_scheduled_work() && !schema.options.are_jobs_off {
+                let switch_off = |schema: &mut Schema| {
+                    schema.set_options(DatabaseOptions {
+                        are_jobs_off: true,
+                        ..schema.options
+                    });
+                };
+                database.schemas.change(switch_off).await?;
+                names.push(database.name.to_string());
+            }
+        }
+        Ok(names)
+    }
+
     pub(crate) fn check_level_of_options(&self) -> Result<(), Failure> {
         if self.schemas.level() >= LEVEL_OF_TENANTS {
             return Ok(());

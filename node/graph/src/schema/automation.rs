@@ -162,7 +162,7 @@ impl Schema {
     }
 
     /// Returns whether the database would change by itself.
-    pub(super) fn has_scheduled_work(&self) -> bool {
+    pub fn has_scheduled_work(&self) -> bool {
         self.automation.jobs.values().any(|job| job.end.is_none()) || self.expiring_indexes().next().is_some()
     }
 

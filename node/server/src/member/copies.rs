@@ -14,6 +14,7 @@ pub mod log_ends;
 pub mod marks;
 mod refusal;
 mod repair;
+mod volume;
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -37,6 +38,7 @@ pub use self::hearing::Hearing;
 use self::marks::History;
 pub use self::refusal::Copied;
 pub(super) use self::refusal::why_from_elsewhere;
+pub(super) use self::volume::switch_jobs_off_after_copy;
 use super::Process;
 use super::identity::Assignment;
 use super::runtime::MemberRuntime;
@@ -223,6 +225,9 @@ impl Watcher {
             Err(status) if status.code() == Code::Unimplemented => Default::default(),
             Err(_) => return None,
         };
+        if answer.disk.as_ref().is_none_or(|disk| disk.has_served) {
+            self.process.hearing.note_serving_member();
+        }
         let Some(disk) = answer.disk else {
             if answer.superseded {
                 return Some(Comparison::OwnIsOlder);

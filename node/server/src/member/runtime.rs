@@ -334,7 +334,7 @@ impl MemberRuntime {
             match self.try_come_up(&describe).await {
                 Ok(incarnation) => {
                     self.recover(COME_UP_STEP).await;
-                    self.open_gateway(incarnation, &process);
+                    self.open_gateway(incarnation, &process).await;
                     let announce = futures::future::join(
                         addresses::announce(self.clone(), addresses::own(&process.config)),
                         zone::announce(self.clone(), &process.config),
@@ -391,7 +391,7 @@ impl MemberRuntime {
         }
     }
 
-    fn open_gateway(&self, incarnation: u64, process: &Arc<Process>) {
+    async fn open_gateway(&self, incarnation: u64, process: &Arc<Process>) {
         let coordinator = Coordinator::new(
             self.me,
             incarnation,
@@ -421,6 +421,7 @@ impl MemberRuntime {
         let gateway = gateway.with_observations(self.observed.clone());
         let gateway = gateway.with_sources(process.config.sources.clone());
         let gateway = gateway.with_status(move || Box::pin(super::report::of(owner.clone())));
+        copies::switch_jobs_off_after_copy(process, &gateway).await;
         let gateway = self.gateway.get_or_init(|| Arc::new(gateway)).clone();
         let cancel = process.member_cancel.clone();
         tokio::spawn(async move { cancel.run_until_cancelled(gateway.work_in_background()).await });

@@ -101,6 +101,34 @@ fn a_restored_cluster_or_database_is_paused_until_its_jobs_are_switched_on() {
     });
 }
 
+#[test]
+fn a_cluster_that_starts_from_copies_of_its_disks_is_paused_but_not_one_with_a_moved_member() {
+    simulate(async {
+        let mut cluster = Cluster::of(3).await;
+        automate(&mut Database::new_shop(&cluster).await).await;
+        let restart = async |cluster: &mut Cluster, stopped: &[u64], copied: &[u64]| {
+            cluster.crash_all(stopped).await;
+            for member in copied {
+                cluster.copy_disk(*member);
+                cluster.restore_disk(*member);
+            }
+            for member in stopped {
+                cluster.start(*member).await;
+            }
+            cluster.ready().await;
+        };
+        let state = |cluster: &Cluster| Database::at(cluster, 1, "shop").query(&job_status("tick", "state"));
+        restart(&mut cluster, &[2], &[2]).await;
+        restart(&mut cluster, &[1, 2, 3], &[]).await;
+        assert_eq!(state(&cluster), "'active'");
+
+        restart(&mut cluster, &[1, 2, 3], &[1, 2, 3]).await;
+        assert_is_paused_until_switched_on(Database::at(&cluster, 1, "shop")).await;
+        restart(&mut cluster, &[1, 2, 3], &[]).await;
+        assert_eq!(state(&cluster), "'active'");
+    });
+}
+
 /// The backup has neither jobs nor triggers, so they come from the archive.
 #[test]
 fn a_recovery_to_a_time_is_paused_until_its_jobs_are_switched_on() {

@@ -20,11 +20,21 @@ pub struct Hearing {
     is_marked: AtomicBool,
     /// Each has the count of its marks at that time, if its release says it.
     matched: Mutex<BTreeMap<MemberId, Option<u64>>>,
+    /// Another member has said that it serves clients, or its release does not say that.
+    has_met_serving_member: AtomicBool,
 }
 
 impl Hearing {
     pub(super) fn note_own_mark(&self) {
         self.is_marked.store(true, Ordering::Release);
+    }
+
+    pub(super) fn note_serving_member(&self) {
+        self.has_met_serving_member.store(true, Ordering::Release);
+    }
+
+    pub(super) fn has_met_serving_member(&self) -> bool {
+        self.has_met_serving_member.load(Ordering::Acquire)
     }
 
     pub(super) fn has_matched(&self, member: MemberId) -> bool {

@@ -10,6 +10,7 @@ use kotoba_raft::LogPosition;
 use kotoba_state::ids::MemberId;
 use serde::{Deserialize, Serialize};
 
+use super::volume::VolumeIdentity;
 use crate::member::directory::write_durably;
 
 /// The format this build writes; a record of a later one is refused.
@@ -110,6 +111,9 @@ struct Record {
     /// The disk has committed entries that the cluster has replaced by others.
     #[serde(default)]
     has_other_history: bool,
+    /// The volume on which the member has last served.
+    #[serde(default)]
+    volume: VolumeIdentity,
 }
 
 /// The marks; the file behind them is written before a change is told to anyone.
@@ -131,6 +135,7 @@ impl Marks {
                 others: BTreeMap::new(),
                 is_older: false,
                 has_other_history: false,
+                volume: VolumeIdentity::default(),
             },
             Err(source) => return Err(MarksError::Read { path, source }),
         };
@@ -147,6 +152,15 @@ impl Marks {
 
     pub fn has_other_history(&self) -> bool {
         self.record.has_other_history
+    }
+
+    pub(super) fn volume(&self) -> &VolumeIdentity {
+        &self.record.volume
+    }
+
+    /// Blocks.
+    pub(super) fn set_volume(&mut self, volume: VolumeIdentity) -> io::Result<()> {
+        self.change(|record| record.volume = volume)
     }
 
     /// Gives this disk another mark, at a start at which its log ends with this frame. Blocks.

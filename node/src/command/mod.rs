@@ -86,7 +86,13 @@ impl Command {
     fn stores_the_graph(&self) -> bool {
         match self {
             Command::Serve(_) | Command::Dev(_) | Command::Container(_) => true,
-            Command::Client(command) => matches!(**command, kotoba_cli::Command::Backup(_)),
+            Command::Client(command) => matches!(
+                **command,
+                kotoba_cli::Command::Backup(_)
+                    | kotoba_cli::Command::Export(_)
+                    | kotoba_cli::Command::Load(_)
+                    | kotoba_cli::Command::Migrate(_)
+            ),
             Command::Config(_) | Command::Completion(_) => false,
         }
     }

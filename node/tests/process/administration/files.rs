@@ -115,12 +115,21 @@ fn lost_lines_of_the_audit_log_are_reported_and_counted() {
 }
 
 #[test]
-fn no_other_account_can_read_data_backups_or_the_audit_log() {
+fn no_other_account_can_read_data_backups_exports_or_the_audit_log() {
     run(async {
         let site = with_tls().await;
         let made = site.rows("backup create store").remove(0);
         let manifest = super::backups::folder_of(&site, &made).join("manifest.json");
-        let paths = ["data", "data/identity.json", "audit.log", "store"].map(|name| site.path(name));
+        site.succeeds("export out --format jsonl");
+        let paths = [
+            "data",
+            "data/identity.json",
+            "audit.log",
+            "store",
+            "out",
+            "out/nodes.jsonl",
+        ]
+        .map(|name| site.path(name));
         for path in paths.into_iter().chain([manifest]) {
             assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o077, 0, "{path:?}");
         }

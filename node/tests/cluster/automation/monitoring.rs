@@ -15,7 +15,7 @@ const ODD_NAME: &str = "a \"b\"\\\nc";
 fn metric(cluster: &Cluster, member: u64, metric: &str, kind: &str, name: &str) -> Option<f64> {
     let mut stream = TcpStream::connect(cluster.host(member).addresses.http).unwrap();
     stream
-        .write_all(b"GET /metrics HTTP/1.1\r\nHost: m\r\nConnection: close\r\n\r\n")
+        .write_all(b"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
         .unwrap();
     let mut page = String::new();
     stream.read_to_string(&mut page).unwrap();

@@ -788,8 +788,8 @@ spec:
                     properties:
                       backup:
                         description: |-
-                          The id of the backup. If it is set without `to`, no archived changes are applied. By default, the newest backup
-                          is restored with all changes that were archived after it.
+                          The id of the backup, which is restored without archived changes unless `to` is set. By default, and with
+                          `latest`, the newest backup is restored with all changes that were archived after it.
                         maxLength: 64
                         minLength: 1
                         nullable: true
@@ -1097,7 +1097,7 @@ spec:
                         description: |-
                           Applies the archived changes up to this time, such as 2027-01-14T09:30:00Z, or up to this timestamp, or all of
                           them with `latest`. The archive is written by a KotobaBackupSchedule with continuous: true. By default, all
-                          archived changes are applied, unless `backup` is set or the cluster is a follower.
+                          archived changes are applied, unless `backup` gives an id or the cluster is a follower.
                         maxLength: 64
                         minLength: 1
                         nullable: true

@@ -21,6 +21,8 @@ pub(super) fn bolt_scheme(cluster: &ValidatedCluster, observed: &Observed) -> &'
         _ if cluster.security.has_admin() => true,
         Some(Role::None) => true,
         Some(Role::Admin) => false,
+        // The first release has no policy and no TLS.
+        None if observed.database.catalogue().is_some() => false,
         // Anonymous clients may depend on the plain address, and others on the secure one.
         Some(Role::Reader | Role::Writer | Role::Backup) | None => was_secure,
     };

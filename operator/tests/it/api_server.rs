@@ -471,6 +471,10 @@ fn merged(before: Option<&Value>, path: &Path, mut body: Value) -> Value {
     if path.key.0 == "services" && before.is_some() {
         object["spec"]["selector"] = json!({});
     }
+    // The same holds for the annotations of a pod template.
+    if path.key.0 == "statefulsets" && body["spec"]["template"].is_object() {
+        object["spec"]["template"]["metadata"]["annotations"] = json!({});
+    }
     body.as_object_mut().unwrap().remove("status");
     merge(&mut object, body);
     if before.is_some() && object["spec"] != spec {

@@ -634,7 +634,8 @@ impl World {
             certificate: secret[certificate].clone(),
             key: secret[key].clone(),
         };
-        if let Some(security) = self.database.state().security.as_mut().filter(|_| !secret.is_empty()) {
+        let has_certificates = secret.contains_key(CA);
+        if let Some(security) = self.database.state().security.as_mut().filter(|_| has_certificates) {
             let (ca, member, clients) = (secret[CA].clone(), pair(MEMBER), pair(CLIENTS));
             security.loaded.insert(pod.to_owned(), Files { ca, member, clients });
         }

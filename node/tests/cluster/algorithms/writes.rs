@@ -83,8 +83,11 @@ fn a_statement_that_has_changed_a_projection_does_not_run_again() {
         )
         .await;
         holder.ask(COMMIT, &[]).unwrap();
-        // A second run would fail because the property exists.
+        // A second run would fail because the property exists, so no client may be told to repeat the statement either.
         let failure = loser.join().unwrap();
-        assert!(failure.contains("Outdated"), "{failure}");
+        assert!(
+            failure.contains("ExecutionFailed") && failure.contains("conflict"),
+            "{failure}"
+        );
     });
 }

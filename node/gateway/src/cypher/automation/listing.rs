@@ -2,15 +2,15 @@
 
 use std::time::Duration;
 
-use kotoba_graph::schema::{Job, JobEnd, Trigger};
+use kotoba_graph::schema::{Job, JobEnd, Schema, Trigger};
 use kotoba_graph::value::{DateTime, Properties, Value};
 
 use super::Subject;
 use super::management::MANAGING_JOBS;
 use super::runs::LastRuns;
 use crate::Gateway;
+use crate::cypher::Rights;
 use crate::cypher::listing::{duration, row_of, text_or_null};
-use crate::cypher::{Failure, Rights};
 
 pub(super) fn job_row(name: &str, job: &Job, is_cancelled: bool) -> Properties {
     row_of([
@@ -73,12 +73,12 @@ fn status_row(name: &str, state: &str, reason: Option<String>, subject: Subject,
 }
 
 impl Gateway {
-    pub(super) async fn show_jobs(&self, rights: &dyn Rights) -> Result<Vec<Properties>, Failure> {
-        let (schema, runs) = (self.newest_schema().await?, self.last_runs_of_cluster().await);
+    pub(super) async fn show_jobs(&self, schema: &Schema, rights: &dyn Rights) -> Vec<Properties> {
+        let runs = self.last_runs_of_cluster().await;
         let shows_statements = rights.actions_in(&self.name).contains(MANAGING_JOBS);
         let mut rows = Vec::new();
         for (name, job) in &schema.automation.jobs {
-            let (state, reason) = match (&job.end, self.why_job_is_paused(&schema, job)) {
+            let (state, reason) = match (&job.end, self.why_job_is_paused(schema, job)) {
                 (Some(JobEnd::Done), _) => ("done", None),
                 (Some(JobEnd::Failed(error)), _) => ("failed", Some(error.clone())),
                 (None, Some(reason)) => ("paused", Some(reason)),
@@ -99,7 +99,7 @@ impl Gateway {
             rows.push(row);
         }
         for index in schema.expiring_indexes() {
-            let (state, reason) = match self.why_paused(&schema) {
+            let (state, reason) = match self.why_paused(schema) {
                 Some(reason) => ("paused", Some(reason)),
                 None if schema.is_usable(index) => ("active", None),
                 None => ("paused", Some("the index is still being built".to_owned())),
@@ -109,11 +109,11 @@ impl Gateway {
             row.extend(row_of([("type", "expiry".into()), ("period", duration(period))]));
             rows.push(row);
         }
-        Ok(rows)
+        rows
     }
 
-    pub(super) async fn show_triggers(&self) -> Result<Vec<Properties>, Failure> {
-        let (schema, runs) = (self.newest_schema().await?, self.last_runs_of_cluster().await);
+    pub(super) async fn show_triggers(&self, schema: &Schema) -> Vec<Properties> {
+        let runs = self.last_runs_of_cluster().await;
         let row = |(name, trigger): (&String, &Trigger)| {
             let state = if trigger.is_paused { "paused" } else { "active" };
             let mut row = status_row(name, state, None, Subject::Trigger(trigger.id), &runs);
@@ -123,6 +123,6 @@ impl Gateway {
             ]));
             row
         };
-        Ok(schema.automation.triggers.iter().map(row).collect())
+        schema.automation.triggers.iter().map(row).collect()
     }
 }

@@ -135,8 +135,14 @@ impl Gateway {
                 let jobs = schema.automation.jobs.iter().filter(|(_, job)| job.end.is_none());
                 AutomationAnswer::Rows(jobs.map(|(name, job)| job_row(name, job, false)).collect())
             }
-            AutomationRequest::ShowJobs => AutomationAnswer::Rows(self.show_jobs(rights).await?),
-            AutomationRequest::ShowTriggers => AutomationAnswer::Rows(self.show_triggers().await?),
+            AutomationRequest::ShowJobs => {
+                let schema = self.listed_schema(deferred).await?;
+                AutomationAnswer::Rows(self.show_jobs(&schema, rights).await)
+            }
+            AutomationRequest::ShowTriggers => {
+                let schema = self.listed_schema(deferred).await?;
+                AutomationAnswer::Rows(self.show_triggers(&schema).await)
+            }
             AutomationRequest::Triggers { database, request } => {
                 let gateway = match database {
                     Some(name) => open_for_triggers(&normal_database_name(&name), &request, rights).await?,
@@ -145,10 +151,6 @@ impl Gateway {
                 gateway.answer_triggers(request, client, deferred).await?
             }
         })
-    }
-
-    pub(super) async fn newest_schema(&self) -> Result<Arc<Schema>, Failure> {
-        self.listed_schema(None).await
     }
 
     /// A list must show what another member has just changed, or else what its own transaction has changed.

@@ -29,7 +29,10 @@ pub async fn scheduled(cluster: Value) -> World {
     world.run_until_ready().await;
     let spec =
         json!({ "schedule": "0 3 * * *", "keep": { "count": 14, "days": 30 }, "drill": { "schedule": "0 5 * * 0" } });
-    world.put(SCHEDULES, resource("KotobaBackupSchedule", "nightly", spec));
+    let mut schedule = resource("KotobaBackupSchedule", "nightly", spec);
+    // The digests of its jobs include the uid, which would otherwise depend on the number of earlier writes.
+    schedule["metadata"]["uid"] = json!("uid-nightly");
+    world.put(SCHEDULES, schedule);
     passes(&world).await;
     world
 }

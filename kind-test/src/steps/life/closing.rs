@@ -10,7 +10,7 @@ use crate::kubectl::Kubectl;
 use crate::say::say;
 use crate::steps::absence::replace_operator;
 use crate::steps::secure::password_in;
-use crate::steps::upgrade;
+use crate::steps::{operator, upgrade};
 use crate::trial::Trial;
 
 pub(super) const LOGIN_REQUIRED: (&str, &str, &str) = ("AccessControlled", "True", "LoginRequired");
@@ -68,6 +68,7 @@ pub async fn open_cluster_is_upgraded(main: &mut Trial) -> Result<()> {
     let address = resource.state().await?.status()["connection"]["bolt"].clone();
     let writer = trial.writer().await?;
     replace_operator(main, &present).await?;
+    operator::wait_for_another_look(&resource).await?;
     expect(&resource, OPEN_TO_ALL, &["spec.access.anonymous"]).await?;
     upgrade::roll_to(&mut trial, &present.node).await?;
     upgrade::finish(&trial).await?;

@@ -3,7 +3,7 @@
 use kotoba_graph::value::Value;
 use kotoba_harness::bolt::{BEGIN, Bolt, COMMIT, PULL, RESET, ROLLBACK, RUN, last_word, map};
 use kotoba_harness::cluster::Cluster;
-use kotoba_harness::wait::{ensure, run, until};
+use kotoba_harness::wait::run;
 use kotoba_proto::cluster::AccessCalls;
 use kotoba_proto::v1::{Role, SetPolicyRequest};
 use kotoba_proto::{Credentials, KotobaCluster, Options};
@@ -98,12 +98,8 @@ fn only_a_commit_lets_commands_take_effect() {
         bolt.ask(BEGIN, &[map([("tx_timeout", 1_000.into())])]).unwrap();
         // A busy machine may not get this far in time, and the outcome is then the same.
         if bolt.query("DROP CONSTRAINT mail").is_empty() {
-            until("the timeout", || {
-                let statuses = other.query("SHOW TRANSACTIONS YIELD status");
-                std::future::ready(ensure(statuses.contains("Terminated"), || statuses.clone()))
-            })
-            .await;
-            assert_eq!(commit(&mut bolt), "TransactionTimedOutClientConfiguration");
+            let outcome = bolt.query("CALL apoc.util.sleep(20000)");
+            assert_eq!(outcome, "TransactionTimedOutClientConfiguration");
         }
         assert_eq!(everything(&mut other), before);
 

@@ -16,13 +16,14 @@ use kotoba_graph::receipt::{Outcome as ReceiptOutcome, RequestId};
 use kotoba_graph::record::Format;
 use kotoba_state::ids::Timestamp;
 use kotoba_state::kv::{Condition as KeyCondition, ConditionKind as KeyConditionKind, Key, Op, Span};
-use kotoba_state::meta::LEVEL_OF_LARGE_TRANSACTIONS;
+use kotoba_state::meta::{Actions, LEVEL_OF_LARGE_TRANSACTIONS};
 use kotoba_transaction::lock::{LockSet, Locks, OutOfOrder};
 use kotoba_transaction::{CommitError, Durability, ReadError, Transaction, Writes};
 use rand::Rng;
 use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
+use crate::cypher::Rights;
 use crate::exactly_once::Place;
 use crate::failure::{Failure, code};
 use crate::key_queue::{QueueGuard, at_front};
@@ -43,7 +44,7 @@ const MAX_BYTES_TOGETHER: usize = 1 << 20;
 const MAX_BYTES_AT_ONCE: usize = 2 << 20;
 
 /// Operations as a client sent them.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct OperationRequest {
     pub operations: Arc<[Operation]>,
     /// Bytes of each operation as it was sent.
@@ -54,6 +55,8 @@ pub struct OperationRequest {
     pub durability: Durability,
     /// The user that the change stream names. It is empty if the client has not logged in.
     pub user: String,
+    /// The rights of the client, which are checked again before the commit.
+    pub rights: Arc<dyn Rights>,
 }
 
 impl OperationRequest {
@@ -101,6 +104,9 @@ pub enum OperationError {
     /// `maxEntities`.
     #[error("{0}")]
     ReadOnly(String),
+    /// The client has lost its right while the request waited.
+    #[error("{0}")]
+    Forbidden(String),
     #[error("the database was dropped")]
     Dropped,
     /// Another transaction was in the way; nothing was applied.
@@ -286,7 +292,8 @@ impl Gateway {
                 let _pending = self.admit_entities(&mutation, &schema).await.map_err(of_options)?;
                 let (mut writes, conditions, results) = to_write(mutation, commit)?;
                 writes.author = self.recorded_author(|| Author::of_user(&request.user));
-                let committed = match &mut standing.locks {
+                self.prepare_commit(request, &writes, &mut standing.locks).await?;
+                let committed = match &standing.locks {
                     None if writes.size_bytes() <= MAX_BYTES_AT_ONCE => {
                         self.coordinator.commit_shared(writes, request.durability).await
                     }
@@ -349,10 +356,36 @@ impl Gateway {
         let _pending = self.admit_entities(&mutation, &schema).await.map_err(of_options)?;
         let (mut writes, conditions, results) = to_write(mutation, commit)?;
         writes.author = self.recorded_author(|| Author::of_user(&request.user));
+        self.prepare_commit(request, &writes, locks).await?;
         let committed = self.commit_alone(transaction, writes, locks).await;
         self.note_lock_out(&committed, locks);
         let bookmark = committed.map_err(|error| explain(error, &conditions, commit.place))?;
         Ok(Outcome { results, bookmark })
+    }
+
+    /// Waits for the locks if the request needs any, and then checks the client's rights again.
+    ///
+    /// If the keys have changed during the wait, the commit fails and the next attempt already has the locks.
+    async fn prepare_commit(
+        &self,
+        request: &OperationRequest,
+        writes: &Writes,
+        locks: &mut Option<Locks>,
+    ) -> Result<(), OperationError> {
+        if let Some(owner) = locks
+            && !Box::pin(acquire_locks(owner, writes)).await
+        {
+            self.note_lock_out(&Err(CommitError::Locked), locks);
+            return Err(explain(CommitError::Locked, &[], None));
+        }
+        let confirmed = request.rights.confirm(&self.name, Actions::WRITING, true).await;
+        confirmed.map_err(|failure| {
+            if failure.is_retried() {
+                OperationError::Transient(failure.message)
+            } else {
+                OperationError::Forbidden(failure.message)
+            }
+        })
     }
 
     /// Commits a transaction that shares no group commit.
@@ -360,36 +393,26 @@ impl Gateway {
         &self,
         mut transaction: Transaction<'_>,
         writes: Writes,
-        locks: &mut Option<Locks>,
+        locks: &Option<Locks>,
     ) -> Result<Timestamp, CommitError> {
         if writes.size_bytes() > MAX_BYTES_AT_ONCE && self.schemas.level() >= LEVEL_OF_LARGE_TRANSACTIONS {
             self.allow_pieces(&mut transaction, 0);
         }
-        match locks {
-            Some(locks) => Box::pin(commit_under(locks, transaction, writes)).await,
-            None => transaction.commit(writes).await,
+        if let Some(locks) = locks {
+            transaction.commit_under(Some(locks.holder()));
         }
+        transaction.commit(writes).await
     }
 }
 
-/// If the keys have changed during the wait, the commit fails and the next attempt already has the locks.
-async fn commit_under(
-    locks: &mut Locks,
-    mut transaction: Transaction<'_>,
-    writes: Writes,
-) -> Result<Timestamp, CommitError> {
+/// Returns whether the locks on the written keys were granted in time.
+async fn acquire_locks(locks: &mut Locks, writes: &Writes) -> bool {
     let wanted = LockSet {
         exclusive: writes.writes.keys().cloned().map(Span::Key).collect(),
         ..LockSet::default()
     };
-    if !matches!(
-        timeout(LOCK_WAIT, locks.acquire(wanted, None, OutOfOrder::GivesWay, drop)).await,
-        Ok(Ok(_))
-    ) {
-        return Err(CommitError::Locked);
-    }
-    transaction.commit_under(Some(locks.holder()));
-    transaction.commit(writes).await
+    let acquired = timeout(LOCK_WAIT, locks.acquire(wanted, None, OutOfOrder::GivesWay, drop)).await;
+    matches!(acquired, Ok(Ok(_)))
 }
 
 /// What a commit needs beside the mutation.

@@ -18,7 +18,7 @@ const OPEN_METRICS: &str = "application/openmetrics-text; version=1.0.0";
 /// One scrape: the head and the body.
 async fn scrape(cluster: &Cluster, member: u64, accept: &str) -> (String, String) {
     let mut stream = TcpStream::connect(cluster.host(member).addresses.http).await.unwrap();
-    let request = format!("GET /metrics HTTP/1.1\r\nHost: m\r\nAccept: {accept}\r\nConnection: close\r\n\r\n");
+    let request = format!("GET /metrics HTTP/1.1\r\nHost: localhost\r\nAccept: {accept}\r\nConnection: close\r\n\r\n");
     stream.write_all(request.as_bytes()).await.unwrap();
     let mut answer = String::new();
     stream.read_to_string(&mut answer).await.unwrap();

@@ -313,7 +313,7 @@ fn the_port_of_the_probes_bounds_heads_and_reads_no_bodies() {
         );
 
         let mut connection = connect(member.ports.http).await;
-        let body = b"POST /metrics HTTP/1.1\r\nhost: a\r\ncontent-length: 1000000000000\r\n\r\n";
+        let body = b"POST /metrics HTTP/1.1\r\nhost: localhost\r\ncontent-length: 1000000000000\r\n\r\n";
         connection.write_all(body).await.unwrap();
         let said = closed(connection).await;
         assert!(said.starts_with(b"HTTP/1.1 405"), "{}", String::from_utf8_lossy(&said));

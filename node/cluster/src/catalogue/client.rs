@@ -15,7 +15,7 @@ use kotoba_state::meta::{Answer, Command};
 use kotoba_transaction::clock::WallClock;
 
 use super::local::LocalCatalogue;
-use super::rights;
+use super::rights::{self, RightsLease};
 use super::timeline::Timeline;
 use crate::peers::clients::PeerClients;
 use crate::peers::isolation::ISOLATED;
@@ -41,20 +41,29 @@ pub struct Committed {
 /// The way to the meta leader.
 #[derive(Clone)]
 pub struct MetaClient {
-    meta: Group,
+    pub(super) meta: Group,
     pub peers: Arc<PeerClients>,
     pub timeline: Timeline,
-    catalogue: LocalCatalogue,
+    pub(super) catalogue: LocalCatalogue,
+    pub(super) rights: Arc<RightsLease>,
     clock: Arc<dyn WallClock>,
 }
 
 impl MetaClient {
-    pub fn new(meta: Group, peers: Arc<PeerClients>, catalogue: LocalCatalogue, clock: Arc<dyn WallClock>) -> Self {
+    /// Without `has_leases`, each confirmation of the rights asks the meta leader.
+    pub fn new(
+        meta: Group,
+        peers: Arc<PeerClients>,
+        catalogue: LocalCatalogue,
+        clock: Arc<dyn WallClock>,
+        has_leases: bool,
+    ) -> Self {
         MetaClient {
             timeline: Timeline::new(meta.clone()),
             meta,
             peers,
             catalogue,
+            rights: Arc::new(RightsLease::new(has_leases)),
             clock,
         }
     }

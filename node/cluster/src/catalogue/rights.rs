@@ -11,7 +11,7 @@ use futures::future::join_all;
 use kotoba_proto::v1::pass_on_request::Call;
 use kotoba_proto::v1::pass_on_response::Answer;
 use kotoba_proto::v1::{AwaitCatalogueRequest, RightsRevision, TakeTimestampsRequest};
-use kotoba_raft::{Group, Suspensions};
+use kotoba_raft::Suspensions;
 use kotoba_state::ids::MemberId;
 use tokio::time::{Instant, sleep_until, timeout, timeout_at};
 
@@ -27,10 +27,7 @@ const LEASES_END_WITHIN: Duration = Duration::from_millis(1_100);
 const RENEWED_WITHIN: Duration = Duration::from_secs(8);
 
 /// The time for which this member may rely on the rights in its copy of the catalogue.
-pub struct RightsLease {
-    meta: Group,
-    client: MetaClient,
-    catalogue: LocalCatalogue,
+pub(super) struct RightsLease {
     /// This is zero if the member must not rely on its clock.
     length: Duration,
     /// The time at which the last successful renewal began.
@@ -41,11 +38,8 @@ pub struct RightsLease {
 }
 
 impl RightsLease {
-    pub fn new(meta: Group, client: MetaClient, catalogue: LocalCatalogue, relies_on_clock: bool) -> Self {
+    pub fn new(relies_on_clock: bool) -> Self {
         RightsLease {
-            meta,
-            client,
-            catalogue,
             length: if relies_on_clock { LEASE } else { Duration::ZERO },
             confirmed_at: Mutex::default(),
             renewal: tokio::sync::Mutex::default(),
@@ -53,34 +47,42 @@ impl RightsLease {
         }
     }
 
+    /// Returns whether the lease lasts for at least half its length after a time.
+    fn is_fresh_at(&self, time: Instant) -> bool {
+        self.covers(time + self.length / 2)
+    }
+
+    fn covers(&self, time: Instant) -> bool {
+        let confirmed_at = *self.confirmed_at.lock().unwrap_or_else(PoisonError::into_inner);
+        confirmed_at.is_some_and(|confirmed_at| {
+            time < confirmed_at + self.length && self.suspensions.last_resume() < Some(confirmed_at)
+        })
+    }
+}
+
+impl MetaClient {
     /// Returns whether the local catalogue has every change of rights whose command has returned, and will for a while.
-    pub fn is_fresh(&self) -> bool {
-        self.covers(Instant::now(), self.length / 2)
+    pub fn has_fresh_rights(&self) -> bool {
+        self.rights.is_fresh_at(Instant::now())
     }
 
     /// Waits until the local catalogue has every change of rights whose command returned before this call.
-    pub async fn confirm(&self) -> Result<(), MetaError> {
+    pub async fn confirm_rights(&self) -> Result<(), MetaError> {
         let began = Instant::now();
-        if self.covers(began, self.length / 2) {
+        if self.rights.is_fresh_at(began) {
             return Ok(());
         }
         // One request renews a lease that is about to end, so that the others need not wait.
-        if self.covers(began, self.length) && self.renewal.try_lock().is_err() {
+        if self.rights.covers(began) && self.rights.renewal.try_lock().is_err() {
             return Ok(());
         }
         let renewed = Box::pin(timeout(RENEWED_WITHIN, async {
-            let _turn = self.renewal.lock().await;
-            if !self.covers(began, self.length / 2) {
-                self.renew().await;
+            let _turn = self.rights.renewal.lock().await;
+            if !self.rights.is_fresh_at(began) {
+                self.renew_rights().await;
             }
         }));
-        match self
-            .client
-            .peers
-            .isolation
-            .unless_isolated(Duration::ZERO, renewed)
-            .await
-        {
+        match self.peers.isolation.unless_isolated(Duration::ZERO, renewed).await {
             Some(Ok(())) => Ok(()),
             Some(Err(_)) => Err(MetaError::NoLeader(RENEWED_WITHIN)),
             None => Err(MetaError::Isolated),
@@ -88,7 +90,7 @@ impl RightsLease {
     }
 
     /// Returns the rights that this member knows. The caller must have proved that the member leads the meta group.
-    pub async fn revision(&self) -> RightsRevision {
+    pub async fn rights_revision(&self) -> RightsRevision {
         let index = *self.meta.applied().borrow();
         let mut revision = RightsRevision {
             index,
@@ -100,37 +102,30 @@ impl RightsLease {
         revision
     }
 
-    fn covers(&self, time: Instant, length: Duration) -> bool {
-        let confirmed_at = *self.confirmed_at.lock().unwrap_or_else(PoisonError::into_inner);
-        confirmed_at.is_some_and(|confirmed_at| {
-            time < confirmed_at + length && self.suspensions.last_resume() < Some(confirmed_at)
-        })
-    }
-
-    async fn renew(&self) {
+    async fn renew_rights(&self) {
         let mut search = None;
         loop {
-            for member in self.client.candidates() {
+            for member in self.candidates() {
                 // A suspension that is first noticed after this renewal would void it.
-                self.suspensions.last_resume();
+                self.rights.suspensions.last_resume();
                 let asked_at = Instant::now();
-                if let Some(revision) = self.ask(member).await
-                    && self.reaches(&revision).await
+                if let Some(revision) = self.ask_for_rights(member).await
+                    && self.reaches_rights(&revision).await
                 {
-                    *self.confirmed_at.lock().unwrap_or_else(PoisonError::into_inner) = Some(asked_at);
+                    *self.rights.confirmed_at.lock().unwrap_or_else(PoisonError::into_inner) = Some(asked_at);
                     return;
                 }
             }
-            search.get_or_insert_with(|| self.client.search()).pause().await;
+            search.get_or_insert_with(|| self.search()).pause().await;
         }
     }
 
     /// Returns none unless the member leads the meta group.
-    async fn ask(&self, member: MemberId) -> Option<RightsRevision> {
-        let peers = &self.client.peers;
+    async fn ask_for_rights(&self, member: MemberId) -> Option<RightsRevision> {
+        let peers = &self.peers;
         if member == peers.me() {
             self.meta.lease_barrier().await.ok()?;
-            return Some(self.revision().await);
+            return Some(self.rights_revision().await);
         }
         // The request for a timestamp makes the leader prove that it leads, and is relayed if the link to it is cut.
         let request = TakeTimestampsRequest {
@@ -147,7 +142,7 @@ impl RightsLease {
     }
 
     /// A member whose link to the meta leader is cut gets no new entries. It continues to serve while the rights stay the same.
-    async fn reaches(&self, revision: &RightsRevision) -> bool {
+    async fn reaches_rights(&self, revision: &RightsRevision) -> bool {
         self.catalogue.get().access.digest() == revision.digest[..]
             || await_index(&self.catalogue, revision.index).await
     }

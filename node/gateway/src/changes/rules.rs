@@ -7,7 +7,9 @@ use kotoba_graph::change::Batch;
 use kotoba_graph::key::DatabaseId;
 use kotoba_graph::placement::DatabaseSlots;
 use kotoba_graph::schema::{DatabaseOptions, Schema};
-use kotoba_state::meta::{ClusterSchema, DatabaseCommand, LEVEL_OF_SUBSTRINGS, LEVEL_OF_TENANTS};
+use kotoba_state::meta::{
+    ClusterSchema, DatabaseCommand, LEVEL_OF_STRICT_EXPIRY, LEVEL_OF_SUBSTRINGS, LEVEL_OF_TENANTS,
+};
 
 use super::apply::Applied;
 use super::refused;
@@ -107,6 +109,11 @@ impl Gateway {
         }
         if source.needs_level_4() {
             self.check_level_of_options()?;
+        }
+        if source.needs_level_5() && self.schemas.level() < LEVEL_OF_STRICT_EXPIRY {
+            let message = "the source has an index with expiry that this cluster can store only after its upgrade is finished: \
+                see `kotoba upgrade status`";
+            return Err(Failure::new(code::LEVEL_TOO_LOW, message));
         }
         if self.schemas.level() >= LEVEL_OF_SUBSTRINGS {
             source = source.with_substrings();

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use futures::{FutureExt, TryFutureExt};
 use kotoba_graph::schema::Schema;
-use kotoba_state::meta::{Actions, Catalogue};
+use kotoba_state::meta::Catalogue;
 use kotoba_transaction::ReadError;
 use kotoba_transaction::completion::run_to_completion;
 
@@ -206,13 +206,8 @@ impl CheckedCommands {
 
 impl SchemaStep {
     async fn check(&self, drafts: &mut Drafts, rights: &dyn Rights) -> Result<(), Failure> {
-        let needed = self.changes.iter().map(SchemaChange::actions);
-        let needed = needed.fold(Actions::NONE, Actions::and);
-        rights.confirm(&self.gateway.name, needed, false).await?;
-        if self.changes.iter().any(SchemaChange::needs_admin) {
-            rights.confirm_admin().await?;
-        }
         for change in &self.changes {
+            change.confirm_rights(&self.gateway, rights).await?;
             drafts.apply(&self.gateway, change)?;
         }
         Ok(())

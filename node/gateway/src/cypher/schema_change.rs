@@ -5,13 +5,13 @@ use std::time::Duration;
 use kotoba_cypher::Counters;
 use kotoba_graph::schema::{Definition, Kind, Refusal, Rule, Schema, State, Violation};
 use kotoba_graph::value::Properties;
-use kotoba_state::meta::{Actions, LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SUBSTRINGS};
+use kotoba_state::meta::{LEVEL_OF_INDEXES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_STRICT_EXPIRY, LEVEL_OF_SUBSTRINGS};
 use kotoba_transaction::ReadError;
 use tokio::time::Instant;
 
-use super::automation::{AutomationChange, LEVEL_OF_STRICT_EXPIRY};
+use super::automation::AutomationChange;
 use super::command::{LONGEST_WAIT, actions_to_create, actions_to_drop, not_created, settled_state, still_building};
-use super::{Failure, code};
+use super::{Failure, Rights, code};
 use crate::Gateway;
 use crate::schema::{Fill, check_total_size};
 
@@ -43,17 +43,18 @@ pub struct Applied {
 }
 
 impl SchemaChange {
-    /// Returns what a user needs for the change beside the right to read.
-    pub fn actions(&self) -> Actions {
-        match self {
+    /// Refuses the change unless its client still has the rights for it.
+    pub async fn confirm_rights(&self, gateway: &Gateway, rights: &dyn Rights) -> Result<(), Failure> {
+        let needed = match self {
             SchemaChange::Create { definition, .. } => actions_to_create(definition),
             SchemaChange::Drop { is_constraint, .. } => actions_to_drop(*is_constraint),
             SchemaChange::Automation(change) => change.actions(),
+        };
+        rights.confirm(&gateway.name, needed, true).await?;
+        if matches!(self, SchemaChange::Automation(change) if change.is_of_triggers()) {
+            rights.confirm_admin().await?;
         }
-    }
-
-    pub fn needs_admin(&self) -> bool {
-        matches!(self, SchemaChange::Automation(change) if change.is_of_triggers())
+        Ok(())
     }
 
     /// Returns whether it creates or drops an index or a constraint.

@@ -5,7 +5,9 @@
 
 use kotoba_graph::schema::Schema;
 use kotoba_graph::short_id::USABLE_SEQUENCES;
-use kotoba_state::meta::{Database, DatabaseCommand, LEVEL_OF_BLOCKS, SEQUENCE_GAP, StoredSchema};
+use kotoba_state::meta::{
+    Database, DatabaseCommand, LEVEL_OF_BLOCKS, LEVEL_OF_STRICT_EXPIRY, SEQUENCE_GAP, StoredSchema,
+};
 use kotoba_transaction::Writes;
 
 use super::copy::Origin;
@@ -32,14 +34,18 @@ impl Gateway {
     pub async fn begin_database_restore(&self, restore: DatabaseRestore) -> Result<(u32, u64), Failure> {
         self.check_level_of_databases()?;
         let catalogue = self.schemas.catalogue();
-        if restore.level > catalogue.level || (restore.level >= LEVEL_OF_BLOCKS && !catalogue.has_blocks) {
+        let schema = Schema::decode(&restore.rules, &[]).map_err(invalid);
+        // The schema of a recovery comes from the archive, which can be of a higher level than the backup.
+        let has_later_schema =
+            catalogue.level < LEVEL_OF_STRICT_EXPIRY && schema.as_ref().is_ok_and(Schema::needs_level_5);
+        if restore.level > catalogue.level
+            || has_later_schema
+            || (restore.level >= LEVEL_OF_BLOCKS && !catalogue.has_blocks)
+        {
             let message = "the backup can be restored only after the upgrade is finished: see `kotoba upgrade status`";
             return Err(Failure::new(code::UNAVAILABLE, message));
         }
-        let schema = Schema::decode(&restore.rules, &[])
-            .map_err(invalid)?
-            .unbuilt()?
-            .with_substrings();
+        let schema = schema?.unbuilt()?.with_substrings();
         if !(1..=MAX_SOURCE_BYTES).contains(&restore.source.len())
             || Origin::parse(&restore.source).is_some()
             || restore.next_sequence >= USABLE_SEQUENCES - 2 * SEQUENCE_GAP

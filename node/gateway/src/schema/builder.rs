@@ -12,7 +12,9 @@ use kotoba_graph::id::Slot;
 use kotoba_graph::key::index::RULES;
 use kotoba_graph::schema::{Rule, Schema, State, Violation};
 use kotoba_state::kv::Op;
-use kotoba_state::meta::{Catalogue, ClusterSchema, DatabasePhase, LEVEL_OF_SCHEMA_HISTORY, LayoutVersion};
+use kotoba_state::meta::{
+    Catalogue, ClusterSchema, DatabasePhase, LEVEL_OF_RECORDED_OWNERS, LEVEL_OF_SCHEMA_HISTORY, LayoutVersion,
+};
 use kotoba_transaction::{CommitError, Writes};
 use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
@@ -29,8 +31,6 @@ const TURN: Duration = Duration::from_millis(500);
 pub(super) const SLOTS_AT_ONCE: u16 = 64;
 /// A failed constraint is dropped after this time. Until then, a client that waits for it can read why it has failed.
 const KEEP_FAILED_FOR: Duration = Duration::from_secs(5);
-/// From this format level on, the history of the schema has the owners of all jobs.
-const LEVEL_OF_RECORDED_OWNERS: u32 = 5;
 
 /// What the builder remembers of one database.
 #[derive(Default)]

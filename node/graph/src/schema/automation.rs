@@ -175,6 +175,11 @@ impl Schema {
             || self.rules.iter().any(has_new_analyzer)
     }
 
+    /// Returns whether the releases before format level 5 cannot read this schema.
+    pub fn needs_level_5(&self) -> bool {
+        self.rules.iter().any(|rule| rule.definition.kind.has_strict_expiry())
+    }
+
     /// Returns whether an index may delete its expired entities.
     pub fn is_expiring(&self, index: u32) -> bool {
         let is_online = |rule: &Rule| rule.expires_after_ms().is_some() && rule.state == State::Online;

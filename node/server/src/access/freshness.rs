@@ -26,7 +26,7 @@ impl Caller {
         let Some(running) = running else {
             return Ok(());
         };
-        let confirmed = running.rights.confirm().await;
+        let confirmed = running.meta_client.confirm_rights().await;
         confirmed.map_err(|error| Refusal::UnconfirmedRights(error.to_string()))
     }
 

@@ -248,7 +248,9 @@ impl Authorizer {
     ) -> Result<Caller, Refusal> {
         let running = self.process.started();
         // The lease vouches only for a catalogue that is read after it.
-        let needs_confirmation = running.as_ref().is_some_and(|running| !running.rights.is_fresh());
+        let needs_confirmation = running
+            .as_ref()
+            .is_some_and(|running| !running.meta_client.has_fresh_rights());
         let (catalogue, empty) = (
             running.as_ref().map(|running| running.catalogue.get()),
             Access::default(),

@@ -8,7 +8,6 @@ use kotoba_cluster::catalogue::addresses::AddressBook;
 use kotoba_cluster::catalogue::client::{Committed, MetaClient, MetaError};
 use kotoba_cluster::catalogue::driver::{Driver, Observation};
 use kotoba_cluster::catalogue::local::LocalCatalogue;
-use kotoba_cluster::catalogue::rights::RightsLease;
 use kotoba_cluster::catalogue::short_members::ShortMembers;
 use kotoba_cluster::peers::clients::PeerClients;
 use kotoba_cluster::raft_partition::RaftPartition;
@@ -85,7 +84,6 @@ pub struct MemberRuntime {
     pub meta: Group,
     pub meta_client: MetaClient,
     pub catalogue: LocalCatalogue,
-    pub rights: RightsLease,
     pub oracle: Oracle,
     pub timestamps: Arc<TimestampSource>,
     pub peers: Arc<PeerClients>,
@@ -176,6 +174,7 @@ impl MemberRuntime {
             peers.clone(),
             catalogue.clone(),
             process.config.clock.clone(),
+            process.config.raft.lease_reads,
         );
         let oracle = Oracle::start(meta.clone(), Votes::new(meta_client.clone(), peers.clone()));
         let router = Arc::new(Router::new(
@@ -192,12 +191,6 @@ impl MemberRuntime {
                 meta_client.clone(),
                 router.clone(),
             )),
-            rights: RightsLease::new(
-                meta.clone(),
-                meta_client.clone(),
-                catalogue.clone(),
-                process.config.raft.lease_reads,
-            ),
             oracle,
             meta_client,
             router,

@@ -20,8 +20,8 @@ use kotoba_state::kv::{LivePair, slot_of};
 use kotoba_state::meta::driver::should_double_for_restore;
 use kotoba_state::meta::{
     self, Catalogue, ClusterSchema, Command, GrowthCommand, Hold, LEVEL_OF_BACKUPS, LEVEL_OF_BLOCKS,
-    LEVEL_OF_DATABASES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SEARCH_OPTIONS, LEVEL_OF_SUBSTRINGS, LEVEL_OF_TENANTS,
-    MAX_DATABASES, RestoredBackup, check_database_name,
+    LEVEL_OF_DATABASES, LEVEL_OF_LARGE_SCHEMAS, LEVEL_OF_SEARCH_OPTIONS, LEVEL_OF_STRICT_EXPIRY, LEVEL_OF_SUBSTRINGS,
+    LEVEL_OF_TENANTS, MAX_DATABASES, RestoredBackup, check_database_name,
 };
 use kotoba_state::placement::{MAX_PARTITIONS, SLOTS};
 use kotoba_transaction::routing::call_by_key;
@@ -376,6 +376,7 @@ fn unbuilt_schema(bytes: &[u8], level: u32) -> Option<(Vec<u8>, bool)> {
         let needs_level_4 = schema.needs_level_4();
         is_too_new |= level < LEVEL_OF_LARGE_SCHEMAS && schema.needs_level_2()
             || level < LEVEL_OF_TENANTS && needs_level_4
+            || level < LEVEL_OF_STRICT_EXPIRY && schema.needs_level_5()
             || level < LEVEL_OF_SEARCH_OPTIONS && schema.has_options_of_level_3();
         *rules = if schema.rules.is_empty() && !needs_level_4 {
             Vec::new()

@@ -30,7 +30,7 @@ use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Code, Extensions, Request, Response, Status};
 
 use super::admitted::{busy, client_of};
-use super::authorized::{caller_of, confirm_admission, while_authorized};
+use super::authorized::{caller_of, confirm_admission, refused, while_authorized};
 use super::databases::chosen_database;
 use super::joining::{self, Purpose};
 use super::{convert, cypher, events, home_slots, leaving};
@@ -109,8 +109,7 @@ impl ClusterService for ClientEndpoint {
         let asked = gateway.clone();
         let route = self.route(request.metadata());
         let (_, admitted, request) = request.into_parts();
-        let user = caller_of(&admitted)?.0.user_name().unwrap_or_default();
-        let request = convert::operation_request(request, user).map_err(invalid)?;
+        let request = convert::operation_request(request, &caller_of(&admitted)?.0).map_err(invalid)?;
         if !gateway.knows_vectors()
             && request
                 .operations
@@ -360,6 +359,7 @@ fn operation_status(error: OperationError) -> Status {
         OperationError::Repeated | OperationError::Long | OperationError::Dropped => status(Kind::Transient, text),
         OperationError::OtherContent(_) | OperationError::NeverIssued(_) => status(Kind::Invalid, text),
         OperationError::ReadOnly(_) => status(Kind::Refused, text),
+        OperationError::Forbidden(_) => refused(Code::PermissionDenied, text),
         OperationError::Expired(_) => status(Kind::ReceiptExpired, text),
         OperationError::Conflict(_) | OperationError::Transient(_) => status(Kind::Transient, text),
         OperationError::TooLarge(_) => status(Kind::Invalid, text),

@@ -154,7 +154,7 @@ impl PeerService for PeerEndpoint {
                 .indexes_with_timestamps(last, &request.index_partitions)
         });
         let rights = if request.wants_rights {
-            Some(running.rights.revision().await)
+            Some(running.meta_client.rights_revision().await)
         } else {
             None
         };

@@ -7,7 +7,7 @@
 //! | 2 | the commands `AnnounceAddresses`, `SetScale`, `InitializeScale`, `Plan`, `SetRegions`, `SetZone` and `JoinAsReadReplica`, with their rows; the change `AddUsers`; advisory locks; the command `Stage`; the call `RunFragment`; the timeline, change rows, and the commands for streams, followers and read-only clusters; splits |
 //! | 3 | vote requests that name the leader of a transfer; the history of the schema, and batches that say so; latched keys beside a read index; read indexes beside timestamps; the commands `Batch` and `GatherLeaders`, with its row; copies of the markers of indexes; backups in more ranges than the founding partitions; the request `Fetch`, and written keys beside a read index; state files of blocks, the command `NoteBlocks` with its row, and records without content ids; the command `Database` and the changes of roles and issuers, with their rows, and the keys of databases; the command `ChooseProjectionHost` with its row, and the call `AskProjectionHost`; vectors and UUIDs as values; the command `NoteFoundingLevel` with its row |
 //! | 4 | the partition command `Purge`, and the phase `Purging` of a database with its command; the command `SetLocation` with its rows; merges, and splits into more than two partitions, with their commands, requests and row; large values beside their records; schemas with options, expiry, jobs and triggers; drops that keep denials; the options of issuers with their changes and row, and keys of P-384 and Ed25519; further analyzers; the keys of authors with their change rows, and the request `LastChange`; the privilege `IMPERSONATE` |
-//! | 5 | the command `FoundAccess`. This level is not released, so every new format belongs to it |
+//! | 5 | the command `FoundAccess`; indexes with strict expiry. This level is not released, so every new format belongs to it |
 
 use std::collections::BTreeSet;
 
@@ -93,6 +93,10 @@ pub const LEVEL_OF_CYPHER_25: u32 = 3;
 pub const LEVEL_OF_USERS_WITHOUT_ROLES: u32 = 5;
 /// The founding can store a policy and a first user.
 pub const LEVEL_OF_CLOSED_FOUNDING: u32 = 5;
+/// A new index with expiry also deletes times without a zone, and refuses values that cannot expire.
+pub const LEVEL_OF_STRICT_EXPIRY: u32 = 5;
+/// The history of the schema has the owners of all jobs.
+pub const LEVEL_OF_RECORDED_OWNERS: u32 = 5;
 
 /// The definitions of indexes and constraints, in the graph's own form.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use kotoba_harness::bolt::{Bolt, COMMIT, PULL, RUN, map};
-use kotoba_harness::graph::{create_node, get_nodes};
-use kotoba_harness::wait::run;
+use kotoba_harness::graph::{create_node, get_nodes, update_node};
+use kotoba_harness::wait::{ensure, run, until};
 use kotoba_proto::{KotobaCluster, Options};
 use kotoba_state::ids::MemberId;
 
@@ -76,5 +76,48 @@ fn a_member_that_has_missed_a_revocation_neither_commits_nor_reads_the_present()
             assert!(bolt.answer().is_err());
         }
         assert_eq!(admin.query("MATCH (n) RETURN labels(n)"), "['Before']");
+    });
+}
+
+#[test]
+fn a_batch_and_an_operation_that_wait_for_a_lock_do_not_commit_after_a_revocation() {
+    run(async {
+        let secured = Secured::closed(1).await;
+        wait_for_level(&secured.cluster).await;
+        let [mut admin, mut holder] = [(); 2].map(|()| log_in(&secured, 1, "admin"));
+        let typed = secured.client(secured.with_password("writer"));
+        let node = typed.execute_operation(create_node("Item", [])).await.unwrap().id;
+        holder.begin();
+        assert_eq!(
+            holder.query("MATCH (n:Item) CALL apoc.lock.nodes([n]) RETURN count(n)"),
+            "1"
+        );
+
+        let gateway = secured.cluster.running(1).gateway().unwrap();
+        let retried = gateway.outcomes().retried.get();
+        let operation =
+            tokio::spawn(async move { typed.execute_operation(update_node(node, [("by", 1.into())])).await });
+        until("an operation that has met the lock", || async {
+            ensure(gateway.outcomes().retried.get() > retried, String::new)
+        })
+        .await;
+        let mut batches = log_in(&secured, 1, "writer");
+        let statement = "MATCH (n:Item) CALL (n) { SET n.by = 2 } IN TRANSACTIONS";
+        batches.send(RUN, &[statement.into(), map([]), map([])]);
+        batches.send(PULL, &[map([("n", (-1).into())])]);
+        until("a batch that waits for the lock", || async {
+            let status = log_in(&secured, 1, "admin").query(
+                "SHOW TRANSACTIONS YIELD currentQuery, status WHERE currentQuery STARTS WITH 'MATCH' RETURN status",
+            );
+            ensure(status.contains("Blocked"), || status.clone())
+        })
+        .await;
+
+        assert_eq!(admin.query("DROP USER writer"), "");
+        drop(holder);
+        batches.answer().unwrap();
+        assert!(batches.answer().is_err());
+        assert!(operation.await.unwrap().is_err());
+        assert_eq!(admin.query("MATCH (n:Item) RETURN n.by"), "null");
     });
 }

@@ -159,8 +159,14 @@ impl Rights for DutyRights {
         Ok(())
     }
 
-    fn confirm<'a>(&'a self, database: &'a str, needed: Actions, _: bool) -> BoxFuture<'a, Result<(), Failure>> {
-        Box::pin(ready(self.require(database, needed)))
+    fn confirm<'a>(&'a self, database: &'a str, needed: Actions, writes: bool) -> BoxFuture<'a, Result<(), Failure>> {
+        Box::pin(async move {
+            if writes && self.owner.is_some() {
+                let confirmed = self.gateway.schemas.meta().confirm_rights().await;
+                confirmed.map_err(|error| Failure::new(code::UNAVAILABLE, error))?;
+            }
+            self.require(database, needed)
+        })
     }
 
     fn confirm_admin(&self) -> BoxFuture<'_, Result<(), Failure>> {

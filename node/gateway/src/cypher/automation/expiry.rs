@@ -23,9 +23,6 @@ use super::{Duty, Subject};
 use crate::Gateway;
 use crate::cypher::{Failure, code};
 
-/// From this format level on, a new index with expiry is [strict](kotoba_graph::schema::Kind::StrictlyExpiring).
-pub(in crate::cypher) const LEVEL_OF_STRICT_EXPIRY: u32 = 5;
-
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// After a pass without a backlog, the leader rests at least so many times as long as it has worked.
 const REST_FACTOR: u32 = 4;

@@ -24,7 +24,6 @@ pub(super) use self::after::{Committed, trigger_parameters};
 pub(crate) use self::clocks::Observed;
 use self::duty::DutyRights;
 pub(super) use self::duty::{Duty, only_its_graph};
-pub(super) use self::expiry::LEVEL_OF_STRICT_EXPIRY;
 pub(super) use self::management::{AutomationAnswer, AutomationChange, describe_change};
 pub(super) use self::runs::Subject;
 pub use self::runs::{LastRun, ReportedRun};

@@ -11,10 +11,11 @@ use kotoba_cypher::Cell;
 use kotoba_graph::key::DatabaseId;
 use kotoba_graph::schema::{EXPIRING_MILLISECONDS, Rule};
 use kotoba_graph::value::{Properties, Value};
+use kotoba_state::meta::LEVEL_OF_STRICT_EXPIRY;
 use tokio::time::Instant;
 
 use super::Duty;
-use super::expiry::{LEVEL_OF_STRICT_EXPIRY, pattern_of, value_of};
+use super::expiry::{pattern_of, value_of};
 use crate::Gateway;
 use crate::cypher::Failure;
 

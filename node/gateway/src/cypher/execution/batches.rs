@@ -2,18 +2,20 @@
 
 use std::collections::VecDeque;
 use std::mem;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use kotoba_cypher::{BatchOutcome, Changes, OnFailure};
 use kotoba_state::ids::Timestamp;
+use kotoba_state::meta::Actions;
 use kotoba_transaction::completion::run_to_completion;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::{Attempt, Lost};
 use crate::admission::on_own_thread;
-use crate::cypher::{Failure, code};
+use crate::cypher::{Failure, Rights, code};
 use crate::operations::LAST_PAUSE;
 use crate::snapshot::Snapshot;
 
@@ -31,6 +33,8 @@ pub(super) struct Batches {
     pub first_conflict: Option<Instant>,
     /// The attempt commits one batch. The thread and the grant of its statement cover its triggers.
     pub is_batch: bool,
+    /// The rights of the statement whose batch the attempt commits.
+    rights: Option<Arc<dyn Rights>>,
 }
 
 impl Attempt {
@@ -115,7 +119,12 @@ impl Attempt {
     }
 
     async fn write_batch(self: Box<Self>) -> Result<Timestamp, Lost> {
-        Ok(self.before_commit().await?.write().await?.finish().await)
+        let batch = self.before_commit().await?;
+        if let Some(rights) = batch.batches.rights.clone().filter(|_| batch.has_written()) {
+            let database = batch.gateway.name.clone();
+            rights.confirm(&database, Actions::WRITING, true).await?;
+        }
+        Ok(batch.write().await?.finish().await)
     }
 
     /// Returns how much longer the present batch may wait for other transactions.
@@ -131,6 +140,7 @@ impl Attempt {
         let mut batch = Attempt::new(self.gateway.clone(), self.client, self.options, self.activity.clone());
         mem::swap(&mut batch.transaction, &mut self.transaction);
         batch.batches.is_batch = true;
+        batch.batches.rights = self.running().inputs.statement.rights.clone();
         batch.locking = mem::take(&mut self.locking);
         batch.locking.note_writer(self.running().inputs.statement.fingerprint);
         batch

@@ -173,6 +173,9 @@ impl Attempt {
         statement: &Prepared,
     ) -> Result<Applied, Failure> {
         if !self.is_explicit {
+            if let Some(rights) = &statement.rights {
+                change.confirm_rights(&gateway, &**rights).await?;
+            }
             self.activity.note_effect();
             let stored = schema_change::store(&gateway, &[change]).await;
             self.audit_change(statement, description, stored.as_ref().err());

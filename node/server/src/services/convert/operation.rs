@@ -15,8 +15,10 @@ use kotoba_transaction::Durability;
 use kotoba_wire::{Invalid, properties_from};
 use prost::Message;
 
-/// Converts a request that this user has sent.
-pub fn operation_request(sent: v1::ExecuteOperationRequest, user: &str) -> Result<OperationRequest, Invalid> {
+use crate::access::Caller;
+
+/// Converts a request that this client has sent.
+pub fn operation_request(sent: v1::ExecuteOperationRequest, caller: &Caller) -> Result<OperationRequest, Invalid> {
     if v1::Consistency::try_from(sent.consistency).is_err() {
         return Err(Invalid::new("consistency", "is of a kind this version does not know"));
     }
@@ -45,7 +47,8 @@ pub fn operation_request(sent: v1::ExecuteOperationRequest, user: &str) -> Resul
         sizes: sent.operations.iter().map(Message::encoded_len).collect(),
         operations: operations(sent.operations)?,
         number,
-        user: user.to_owned(),
+        user: caller.user_name().unwrap_or_default().to_owned(),
+        rights: Arc::new(caller.clone()),
     })
 }
 

@@ -111,6 +111,7 @@ async fn start(cluster: &DevCluster, folder: &Folder, members: &mut Vec<Member>)
             data_dir: Some(folder.of_member(number)),
             ..settings_of_member(number, cluster.members, cluster.address, shared.clone())
         };
+        settings.listen.http_open_to_all = Some(requires_login || cluster.is_meant_to_be_open);
         let kept_address = folder.kept_peer_address(number);
         let chooses_address = kept_address.is_none() && cluster.address.port() == 0 && cluster.members > 1;
         settings.listen.peer = kept_address.or(settings.listen.peer);

@@ -99,6 +99,8 @@ pub fn print_text(
         "  kotoba query{cluster} \"CREATE (p:Person {{name: 'Ada'}}) RETURN p\""
     )?;
     writeln!(out, "  kotoba status{cluster}")?;
-    writeln!(out, "\nOpen in a browser: http://{}", config.http_listen)?;
+    let needs_tls = password.is_some() && config.is_reachable();
+    let scheme = if needs_tls { "https" } else { "http" };
+    writeln!(out, "\nOpen in a browser: {scheme}://{}", config.http_listen)?;
     out.flush()
 }

@@ -30,8 +30,8 @@ impl Caller {
         confirmed.map_err(|error| Refusal::UnconfirmedRights(error.to_string()))
     }
 
-    /// Returns whether the rights follow from a certificate alone.
-    fn has_fixed_rights(&self) -> bool {
+    /// Returns whether the caller is a member or the operator, whose rights follow from a certificate alone.
+    pub fn has_fixed_rights(&self) -> bool {
         matches!(self.principal, Principal::Member | Principal::Operator)
     }
 }

@@ -18,7 +18,7 @@ pub const ADMIN: &str = "admin";
 const PASSWORD_FILE: &str = "admin-password";
 
 /// Returns whether this process founds a closed cluster.
-pub(super) fn is_closed(config: &Config) -> bool {
+pub fn is_closed(config: &Config) -> bool {
     !config.security.is_meant_to_be_open
         && match config.founding.closing {
             Closing::IfReachable => config.is_reachable(),

@@ -21,7 +21,8 @@ use tonic::{Request, Response, Status};
 
 use crate::member::fitness::Impairment;
 use crate::member::runtime::MemberRuntime;
-use crate::member::{FoundError, FoundingRequest, Process};
+use crate::member::{FoundError, FoundingRequest, Process, first_access};
+use crate::services::authorized::caller_of;
 use crate::services::client::not_running;
 use crate::services::joining::{self, MAX_MEMBER_TEXT_BYTES, Purpose};
 use crate::services::leaving;
@@ -43,6 +44,15 @@ impl AdminService for AdminEndpoint {
     }
 
     async fn bootstrap(&self, request: Request<BootstrapRequest>) -> Result<Response<BootstrapResponse>, Status> {
+        let (caller, _) = caller_of(request.extensions())?;
+        let is_protected =
+            first_access::is_closed(&self.process.config) && self.process.certificates.loaded().is_some();
+        if is_protected && !caller.has_fixed_rights() && !caller.remote().is_loopback() {
+            return Err(status(
+                Kind::Refused,
+                "a bootstrap from another machine needs a member's certificate: set KOTOBA_TLS_DIR to a member's tls.dir",
+            ));
+        }
         let request = request.into_inner();
         let members = request.members.into_iter().map(|member| FirstMember {
             peer_address: member.peer_address,
@@ -67,7 +77,7 @@ impl AdminService for AdminEndpoint {
         Ok(Response::new(BootstrapResponse {
             cluster_id: request.cluster_id,
             member_id: member.0,
-            password_file: crate::member::first_access::password_file(&self.process.config)
+            password_file: first_access::password_file(&self.process.config)
                 .map(|file| file.display().to_string())
                 .unwrap_or_default(),
         }))

@@ -205,22 +205,26 @@ fn drivers_do_not_cache_home_databases_while_a_user_has_one() {
         run_in(&mut admin, "system", &["ALTER USER clerk REMOVE HOME DATABASE"]);
         assert!(allows_cache());
 
-        let mut driver = Bolt::open_by_manifest(secured.cluster.bolt(1), Version(5, 8));
-        driver.ask(HELLO, &[map([])]).unwrap();
-        let login = [
-            ("scheme", "basic"),
-            ("principal", "admin"),
-            ("credentials", &password("admin")),
-        ];
-        driver
-            .ask(LOGON, &[map(login.map(|(key, text)| (key, text.into())))])
-            .unwrap();
+        let impersonation = map([("imp_user", "clerk".into())]);
+        let route = vec![map([]), Value::List(Vec::new()), impersonation.clone()];
+        let drivers = [(ROUTE, route), (BEGIN, vec![impersonation])].map(|request| {
+            let mut driver = Bolt::open_by_manifest(secured.cluster.bolt(1), Version(5, 8));
+            driver.ask(HELLO, &[map([])]).unwrap();
+            let login = [
+                ("scheme", "basic"),
+                ("principal", "admin"),
+                ("credentials", &password("admin")),
+            ];
+            driver
+                .ask(LOGON, &[map(login.map(|(key, text)| (key, text.into())))])
+                .unwrap();
+            (driver, request)
+        });
         run_in(&mut admin, "system", &["ALTER USER clerk SET HOME DATABASE shop"]);
-        driver.send(
-            ROUTE,
-            &[map([]), Value::List(Vec::new()), map([("imp_user", "clerk".into())])],
-        );
-        assert_eq!(last_word(&driver.answer().unwrap_err()), "DatabaseUnavailable");
-        assert_eq!(driver.answer().unwrap_err().code, "CLOSED");
+        for (mut driver, (tag, fields)) in drivers {
+            driver.send(tag, &fields);
+            assert_eq!(last_word(&driver.answer().unwrap_err()), "DatabaseUnavailable");
+            assert_eq!(driver.answer().unwrap_err().code, "CLOSED");
+        }
     });
 }

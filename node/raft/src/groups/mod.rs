@@ -6,6 +6,8 @@ mod compaction;
 mod error;
 mod fitness;
 mod rebuild;
+#[cfg(test)]
+mod short_log;
 mod slots;
 mod stopped;
 mod timer;

@@ -1,27 +1,21 @@
 //! Crashes of the log: the disk dies at any write, keeps what was synced and any part of what was not, and is read again.
 
 use std::collections::BTreeMap;
-use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::Duration;
 
 use bytes::Bytes;
-use kotoba_state::ids::{GroupId, MemberId, PartitionId, ReplicaId};
-use kotoba_state::machine::{EntryPosition, StateMachine};
-use kotoba_state::store::{StoreError, Write};
+use kotoba_state::ids::{GroupId, PartitionId, ReplicaId};
+use openraft::RaftLogReader;
 use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::type_config::TypeConfigExt;
-use openraft::{RaftLogReader, StorageHelper};
 use proptest::prelude::*;
 
 use super::reference_log::Oracle;
 use super::segments::{CrashingFolder, SegmentLog};
 use super::{LogDisk, LogStore, ReplicaLogHandle};
 use crate::counters::Counters;
-use crate::store::{FileSettings, ReplicaState, ReplicaStore};
 use crate::types::{Command, Entry, LeaderId, LogId, Payload, ReplicaKey, TypeConfig, Vote};
-use crate::{Groups, GroupsConfig, PeerAddresses, Settings};
 
 /// Newest entries in memory: none, so that entries are read from the disk.
 const CACHE_BYTES: usize = 0;
@@ -258,90 +252,6 @@ async fn a_log_whose_oldest_segment_is_gone_is_refused() {
     let started = LogStore::start(Arc::new(disk), CACHE_BYTES, Arc::default(), Box::new(|_| {}));
     let refused = started.err().unwrap().to_string();
     assert!(refused.contains("would have a hole"), "{refused}");
-}
-
-struct NoPeers;
-
-impl PeerAddresses for NoPeers {
-    fn address(&self, _: MemberId) -> Option<String> {
-        None
-    }
-
-    fn format_level(&self) -> u32 {
-        kotoba_state::meta::LEVEL
-    }
-}
-
-struct NoState;
-
-impl StateMachine for NoState {
-    fn apply(&self, _: &mut dyn Write, _: EntryPosition, _: &[u8]) -> Result<Vec<u8>, StoreError> {
-        Ok(Vec::new())
-    }
-}
-
-/// Starts the only member of a group, commits ten entries, and stops. Returns the index of the last one.
-async fn run_member(directory: &Path, is_new: bool) -> u64 {
-    let config = GroupsConfig {
-        data_dir: directory.to_owned(),
-        cluster_id: "test".to_owned(),
-        member_id: MemberId(1),
-        settings: Settings::default(),
-        disk_space: Arc::new(()),
-        writes_blocks: true,
-        link_filter: None,
-        connector: kotoba_tls::Connector::default(),
-    };
-    let groups = Groups::open(config, Arc::new(NoPeers), Box::new(|fatal| panic!("{fatal}")));
-    let groups = groups.await.unwrap();
-    let group = groups.start_replica(key().group, key().replica, Arc::new(NoState));
-    let group = group.await.unwrap();
-    if is_new {
-        group.initialize([(key().replica, MemberId(1))].into()).await.unwrap();
-    }
-    let mut leadership = group.watch_leadership();
-    let leads = async { leadership.wait_for(|now| now.leading).await.map(drop) };
-    let elected = tokio::time::timeout(Duration::from_secs(60), leads).await;
-    elected.unwrap().unwrap();
-    for _ in 0..10 {
-        group.propose(vec![1]).await.unwrap();
-    }
-    let applied = group.applied_index();
-    groups.shutdown().await;
-    applied
-}
-
-/// A follower has such a log if it crashes after it has installed a snapshot, and before the purge is on its disk.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_log_that_ends_before_its_state_is_purged_even_if_it_has_a_higher_term() {
-    let directory = tempfile::tempdir().unwrap();
-    let path = directory.path();
-    let applied = run_member(path, true).await;
-
-    let owner = "member 1 of cluster test";
-    let on_fatal: super::FatalHook = Box::new(|fatal| panic!("{fatal}"));
-    let store = LogStore::open(path, CACHE_BYTES, false, owner, Arc::new(()), Arc::default(), on_fatal).unwrap();
-    let mut log = store.replica(key()).unwrap();
-    let committed = log.try_get_log_entries(1..2).await.unwrap()[0].log_id;
-    log.truncate_after(Some(committed)).await.unwrap();
-    log.save_committed(Some(committed)).await.unwrap();
-    log.append([entry(9, 2)], IOFlushed::noop()).await.unwrap();
-    log.save_vote(&Vote::new(9, key().replica)).await.unwrap();
-
-    // When openraft purges this log by itself, `purge_if_behind` is no longer needed.
-    let replica = path.join(format!("replicas/{}-{}", key().group.number(), key().replica));
-    let files = FileSettings::of_a_test();
-    let state = ReplicaState::open(&replica, key(), files, Arc::new(NoState), log.clone(), Arc::default());
-    let mut state = ReplicaStore::new(Arc::new(state.unwrap()));
-    let mut helper = StorageHelper::<TypeConfig, _, _>::new(&mut log, &mut state).with_id(key().replica);
-    helper.get_initial_state().await.unwrap();
-    assert_eq!(log.last_index(), Some(2));
-    drop((log, state));
-    store.close();
-
-    // Each start adds the empty entry of a new leader. The second finds the log that the first has left.
-    assert_eq!(run_member(path, false).await, applied + 11);
-    assert_eq!(run_member(path, false).await, applied + 22);
 }
 
 /// A group's log on the segments and the same one on the database they are compared with.

@@ -7,16 +7,16 @@ use crate::archive::{Archive, Recovery};
 use crate::listing::choose_to_restore;
 use crate::{Choice, Error, Head, Listed, Progress, Store, Target, access};
 
-/// What a restore makes of the cluster.
+/// The state that a restore gives the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Goal {
-    /// It holds the newest state that the store has: the end of the archive, or else the newest backup.
+    /// The newest state that the store has: the end of the archive, or else the newest backup.
     Newest,
-    /// It holds the backup.
+    /// The state of the backup.
     Backup,
-    /// It holds the backup, takes no writes, and can follow the backup's cluster.
+    /// The state of the backup, in a cluster that takes no writes and can follow the backup's cluster.
     Follower,
-    /// It holds the graph of a later moment, which is reached by the archive.
+    /// The graph of a later moment, which is reached by the archive.
     At(Target),
 }
 

@@ -215,7 +215,7 @@ pub struct Pod {
     pub must_leave_node: bool,
     /// Its volume is tied to a Kubernetes node that Karpenter may remove, and it does not forbid that yet.
     pub lacks_protection: bool,
-    /// It refuses anonymous clients although the spec had no `access`.
+    /// Whether the member refuses anonymous clients although the spec had no `access`.
     pub is_closed_by_default: bool,
 }
 

@@ -28,7 +28,7 @@ const RENEWED_WITHIN: Duration = Duration::from_secs(8);
 
 /// The time for which this member may rely on the rights in its copy of the catalogue.
 pub(super) struct RightsLease {
-    /// This is zero if the member must not rely on its clock.
+    /// The length of a lease, which is zero if the member must not rely on its clock.
     length: Duration,
     /// The time at which the last successful renewal began.
     confirmed_at: Mutex<Option<Instant>>,

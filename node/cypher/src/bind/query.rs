@@ -181,7 +181,7 @@ impl<'a> Binder<'a> {
         };
         let mut operators = vec![Operator::Project(vec![(choice, chosen)])];
         let outputs = outputs.unwrap_or_default();
-        // Without RETURN, each row of the input goes on once, even if it has chosen no branch.
+        // Without RETURN, each row of the input is passed on once, even if it has chosen no branch.
         let returns = !(position.is_before_next && outputs.is_empty());
         operators.extend(self.applied(branches, false, updates, returns));
         Ok((operators, outputs))

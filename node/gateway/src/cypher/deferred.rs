@@ -20,7 +20,7 @@ use super::{AdministrationRequest, Failure, Rights, code};
 use crate::Gateway;
 use crate::admission::{Client, Grant, UNCOUNTED_BYTES, on_own_thread};
 
-/// This is enough to drop all indexes and constraints that a database can have.
+/// The most commands of one transaction. They suffice to drop all indexes and constraints that a database can have.
 const MAX_COMMANDS: usize = 10_000;
 /// Consecutive commands are stored with one log entry.
 const MAX_BYTES: usize = 2 << 20;

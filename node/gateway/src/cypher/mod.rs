@@ -136,7 +136,7 @@ pub struct AdministrationRequest {
 
 /// Commands about users, roles or databases that have passed their check.
 pub struct CheckedAdministration {
-    /// They have changed the draft.
+    /// Whether the commands have changed the draft.
     pub has_changed: bool,
     /// Lets the commands take effect if it is awaited, and returns whether they have changed anything. No failure of it is
     /// one that drivers retry.

@@ -149,7 +149,7 @@ impl Session {
 
     /// Gives up a call that was dropped for this cause, and returns what its client is to hear.
     ///
-    /// It releases the locks of the transaction, even if its commit goes on.
+    /// The locks of the transaction are released, even if its commit continues.
     pub fn abandon(&self, cause: Failure) -> Failure {
         if let Ok(activity) = self.activity() {
             activity.terminated.cancel();

@@ -254,7 +254,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_client_that_hangs_up_pays_too() {
-        let (passwords, began) = (Arc::<Passwords>::default(), Instant::now());
+        let passwords = Arc::<Passwords>::default();
+        let began = Instant::now();
         let stored = passwords.hash("right").await.unwrap();
         assert_eq!(attempt(&passwords, 1, "guess", &stored).now_or_never(), None);
         assert_eq!(attempt(&passwords, 1, "right", &stored).await, Verdict::Right);

@@ -274,7 +274,7 @@ fn mappings_bindings_and_keys_apply_to_open_connections() {
         run_in(admin, "system", &["DROP USER writer"]);
         assert_eq!(open.query(WHO), "'corp:ada', ['admin']");
         assert_eq!(open.query("CREATE DATABASE bank"), "");
-        // These would go on after the subject has left its group.
+        // These would continue after the subject has left its group.
         for statement in [
             "CALL apoc.periodic.repeat('tick', 'CREATE ()', 60)",
             "CALL apoc.periodic.submit('once', 'CREATE ()')",

@@ -61,7 +61,7 @@ pub struct State {
     pub first_count: u32,
     /// Otherwise it was founded with [`PARTITIONS`].
     pub has_one_partition: bool,
-    /// It is founded by the first release, whatever it can do afterwards.
+    /// Whether the cluster was founded by the first release, whatever it can do afterwards.
     pub is_first_release: bool,
     /// Its release cannot change the replication factor.
     pub cannot_scale: bool,

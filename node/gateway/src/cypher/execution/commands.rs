@@ -232,8 +232,10 @@ impl Attempt {
 
     /// Evaluates an expression with the parameters of a statement.
     fn evaluate(&self, expression: &str, statement: &Prepared) -> BoxFuture<'static, Result<Option<Cell>, Failure>> {
-        let (gateway, client) = (self.gateway.clone(), self.client);
-        let (text, parameters) = (format!("RETURN {expression} AS value"), statement.parameters.clone());
+        let gateway = self.gateway.clone();
+        let client = self.client;
+        let text = format!("RETURN {expression} AS value");
+        let parameters = statement.parameters.clone();
         Box::pin(async move {
             let rows = read_alone(&gateway, client, &text, parameters, None, 1).await?;
             Ok(rows.into_iter().flatten().next())

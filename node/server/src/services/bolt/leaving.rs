@@ -31,7 +31,7 @@ const STALLED_REQUESTS_END_WITHIN: Duration = Duration::from_secs(2);
 /// drivers also apply the limit to sending a message, so a shorter one would fail large parameters on a slow link.
 const RECEIVE_TIMEOUT: Duration = Duration::from_secs(6);
 const RECEIVE_TIMEOUT_WITH_REGIONS: Duration = Duration::from_secs(10);
-/// This is Neo4j's usual time. It applies if no other member could take over, or if the driver would repeat a commit.
+/// Neo4j's usual receive timeout. It applies if no other member could take over, or if the driver would repeat a commit.
 const LONG_RECEIVE_TIMEOUT: Duration = Duration::from_secs(120);
 /// The drivers that report an unknown outcome when their connection times out during a commit. Those for Java and JavaScript
 /// run the transaction again instead, so a stall of a few seconds would apply it twice.

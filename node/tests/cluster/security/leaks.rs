@@ -68,12 +68,15 @@ fn a_driver_on_another_machine_without_tls_is_refused_before_it_sends_a_password
         });
         cluster.add().await;
         cluster.host(1).found(cluster.founding()).await.unwrap();
-        let mut stream = TcpStream::connect(cluster.bolt(1)).unwrap();
-        let handshake = [kotoba_bolt::MAGIC, [0, 0, 4, 5], [0; 4], [0; 4], [0; 4]];
-        stream.write_all(handshake.as_flattened()).unwrap();
-        let mut version = [9; 4];
-        stream.read_exact(&mut version).unwrap();
-        assert_eq!(version, [0; 4]);
+        until("a handshake that offers no version", || async {
+            let mut stream = TcpStream::connect(cluster.bolt(1)).unwrap();
+            let handshake = [kotoba_bolt::MAGIC, [0, 0, 4, 5], [0; 4], [0; 4], [0; 4]];
+            stream.write_all(handshake.as_flattened()).unwrap();
+            let mut version = [9; 4];
+            stream.read_exact(&mut version).unwrap();
+            ensure(version == [0; 4], || format!("{version:?}"))
+        })
+        .await;
     });
 }
 

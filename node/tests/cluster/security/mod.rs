@@ -3,6 +3,7 @@
 mod authors;
 mod command;
 mod connections;
+mod founding;
 mod impersonation;
 mod leaks;
 mod matrix;

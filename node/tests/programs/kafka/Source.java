@@ -85,7 +85,8 @@ final class Source {
     boolean poll() throws Exception {
         Batch batch = Mono.usingWhen(
                         Mono.fromSupplier(() -> driver.session(ReactiveSession.class, settings.session())),
-                        session -> Flux.from(session.executeWrite(this::read, METADATA)).single(),
+                        // The driver emits a batch before its commit, so each attempt that fails in the commit leaves one.
+                        session -> Flux.from(session.executeWrite(this::read, METADATA)).last(),
                         ReactiveSession::close)
                 .block();
         broker.send(topic, batch.changes().stream().map(Record::asMap).toList());

@@ -127,8 +127,6 @@ impl Pace {
             integrity: self.integrity.clone(),
             security: SecurityConfig {
                 tls_dir: self.security.tls_dir.as_ref().map(|all| all.join(name)),
-                // Simulated machines have addresses that are not loopback.
-                is_meant_to_be_open: kotoba_simulator::is_active(),
                 ..self.security.clone()
             },
             sources: self.sources.clone(),

@@ -73,13 +73,17 @@ impl MachineState {
 }
 
 impl Machine {
+    /// Creates a machine with the next address of the loopback network.
     pub fn new(name: &str) -> Self {
         const FIRST_ADDRESS: Ipv4Addr = Ipv4Addr::new(127, 1, 0, 0);
+        let count = world::with(|world| world.machines.len());
+        Self::at(name, Ipv4Addr::from_bits(FIRST_ADDRESS.to_bits() + count as u32))
+    }
+
+    pub fn at(name: &str, address: Ipv4Addr) -> Self {
         world::with(|world| {
-            let id = world.machines.len();
-            let address = Ipv4Addr::from_bits(FIRST_ADDRESS.to_bits() + id as u32);
             world.machines.push(MachineState::new(name, address));
-            Machine(id)
+            Machine(world.machines.len() - 1)
         })
     }
 

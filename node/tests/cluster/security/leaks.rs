@@ -6,10 +6,8 @@ use std::net::TcpStream;
 use kotoba_graph::value::Value;
 use kotoba_harness::bolt::{Bolt, HELLO, map};
 use kotoba_harness::cluster::Cluster;
-use kotoba_harness::settings::Pace;
 use kotoba_harness::simulation::simulate;
 use kotoba_harness::wait::{ensure, run, until};
-use kotoba_node::config::{AnonymousRole, SecurityConfig};
 
 use super::roles::tenants;
 use super::{Secured, password};
@@ -52,31 +50,6 @@ fn the_metrics_name_tenants_only_to_an_admin_and_are_refused_under_a_foreign_hos
         }
         let page = scrape(&secured, "rebound.example:7680", None);
         assert!(page.starts_with("HTTP/1.1 403") && !page.contains("kotoba_"), "{page}");
-    });
-}
-
-#[test]
-fn a_driver_on_another_machine_without_tls_is_refused_before_it_sends_a_password() {
-    simulate(async {
-        let security = SecurityConfig {
-            anonymous: AnonymousRole::None,
-            ..SecurityConfig::default()
-        };
-        let mut cluster = Cluster::empty(Pace {
-            security,
-            ..Pace::default()
-        });
-        cluster.add().await;
-        cluster.host(1).found(cluster.founding()).await.unwrap();
-        until("a handshake that offers no version", || async {
-            let mut stream = TcpStream::connect(cluster.bolt(1)).unwrap();
-            let handshake = [kotoba_bolt::MAGIC, [0, 0, 4, 5], [0; 4], [0; 4], [0; 4]];
-            stream.write_all(handshake.as_flattened()).unwrap();
-            let mut version = [9; 4];
-            stream.read_exact(&mut version).unwrap();
-            ensure(version == [0; 4], || format!("{version:?}"))
-        })
-        .await;
     });
 }
 

@@ -3,7 +3,6 @@
 mod authors;
 mod command;
 mod connections;
-mod founding;
 mod impersonation;
 mod leaks;
 mod matrix;
@@ -12,6 +11,7 @@ mod resources;
 mod restore;
 mod revocation;
 mod roles;
+mod strangers;
 mod tenants;
 mod tls;
 mod tokens;

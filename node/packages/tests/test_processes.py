@@ -1,5 +1,6 @@
 """The database of the installed packages starts, stops and refuses as the manual says."""
 
+import json
 import os
 import select
 import subprocess
@@ -47,14 +48,17 @@ def test_a_folder_keeps_its_data_and_gets_a_new_password(tmp_path):
             count_nodes(second.uri, first.auth)
 
 
-def test_kotoba_dev_opens_the_folder_without_a_login(tmp_path):
+def test_kotoba_dev_opens_the_folder_without_a_login_only_on_request(tmp_path):
     with kotobadb.start(tmp_path) as database:
         database.run("query", "CREATE ()")
-    command = ["kotoba", "dev", "--members=1", "--address=127.0.0.1:0", "--stop-with-stdin", f"--data-dir={tmp_path}"]
-    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as dev:
-        assert "is ready" in dev.stdout.readline()
-        uri = next(word for word in dev.stdout.readline().split() if word.startswith("bolt://"))
-        assert count_nodes(uri, None) == 1
+    command = ["kotoba", "dev", "--members=1", "--address=127.0.0.1:0", "--stop-with-stdin", "--ready-json", f"--data-dir={tmp_path}"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as dev:
+        ready = json.loads(dev.stdout.readline())
+        with pytest.raises(neo4j.exceptions.AuthError):
+            count_nodes(ready["uri"], None)
+        assert count_nodes(ready["uri"], (ready["user"], ready["password"])) == 1
+    with subprocess.Popen([*command, "--open"], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as dev:
+        assert count_nodes(json.loads(dev.stdout.readline())["uri"], None) == 1
 
 
 def test_a_client_without_the_password_is_refused(kotoba):

@@ -19,7 +19,7 @@ check_scripts() {
   run_tool actionlint 1.7
   run_tool ruff 0.16 check --no-cache --select E9,F .
   # Add new Python programs to this list, but not their tests.
-  run_tool mypy 1 --strict --cache-dir=/dev/null bench/workload scripts/book.py scripts/reference
+  run_tool mypy 1 --strict --cache-dir=/dev/null bench/workload scripts/book.py scripts/notices.py scripts/reference
   run_tool mypy 1 --strict --cache-dir=/dev/null --ignore-missing-imports bench/src/algorithms bench/src/applications node/tests/drivers/writers
   run_tool mypy 1 --strict --cache-dir=/dev/null --ignore-missing-imports --allow-untyped-decorators node/packages/python
   MYPYPATH=bench/src/workload run_tool mypy 1 --strict --cache-dir=/dev/null --ignore-missing-imports bench/src/analytics

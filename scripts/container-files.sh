@@ -33,10 +33,9 @@ for library in $(grep -oP '/\S+(?= \(0x)' <<<"$libraries" | sort -u); do
   install -D -m 755 "$library" "$root$library"
 done
 
-cp "$(dirname "$0")/../LICENSE" "$root/licenses/kotoba"
+"$(dirname "$0")/notices.py" kotoba >"$root/licenses/NOTICES.txt"
 cp "$work/busybox/usr/share/doc/busybox/copyright" "$root/licenses/busybox"
-cp /usr/share/doc/libc6/copyright "$root/licenses/glibc"
-cp /usr/share/common-licenses/{GPL-2,LGPL-2.1} "$root/licenses"
+cp /usr/share/common-licenses/GPL-2 "$root/licenses"
 {
   echo "These are unchanged programs of $(. /etc/os-release && echo "$PRETTY_NAME"), whose archive has their sources:"
   dpkg-deb --show "$work"/busybox_*.deb

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the packages that start a local database. It needs Python 3 with pip, and Node.js 20 with npm.
+# Builds the packages that start a local database. It needs Rust, Python 3.10 with pip, and Node.js 20 with npm.
 #
 #   packages.sh platform PROGRAM FOLDER   writes the wheel and the npm package that hold this program for this machine's architecture
 #   packages.sh npm FOLDER                writes kotobadb.tgz, which depends on the npm packages of all architectures in the folder
@@ -28,6 +28,7 @@ pack_npm() {
 build_wheel() {
   copy_sources python
   install -D -m 755 "$1" "$work/python/kotobadb/bin/kotoba"
+  cp "$work/NOTICES.txt" "$work/python"
   KOTOBA_VERSION=$version python3 -m pip wheel --quiet --disable-pip-version-check --no-deps --wheel-dir "$2" "$work/python"
 }
 
@@ -37,7 +38,7 @@ build_npm_platform() {
   cpu=$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
   name=kotobadb-linux-$cpu
   install -D -m 755 "$1" "$work/$name/kotoba"
-  cp "$checkout/LICENSE" "$work/$name"
+  cp "$checkout/LICENSE" "$work/NOTICES.txt" "$work/$name"
   cat >"$work/$name/package.json" <<JSON
 {
   "name": "$name",
@@ -72,6 +73,7 @@ build_npm() {
 
 case ${1:-},$# in
   platform,3)
+    "$checkout/scripts/notices.py" kotoba >"$work/NOTICES.txt"
     build_wheel "$2" "$3"
     build_npm_platform "$2" "$3"
     ;;

@@ -36,8 +36,10 @@ check_versions() {
 pack_programs() {
   mkdir "$work/programs"
   cp bin/kotoba bin/kubectl-kotoba LICENSE "$work/programs"
+  scripts/notices.py kotoba kubectl-kotoba >"$work/programs/NOTICES.txt"
   ln -s kubectl-kotoba "$work/programs/kubectl_complete-kotoba"
-  tar -C "$work/programs" --owner=0 --group=0 -czf "dist/kotoba-linux-$1.tar.gz" kotoba kubectl-kotoba kubectl_complete-kotoba LICENSE
+  tar -C "$work/programs" --owner=0 --group=0 -czf "dist/kotoba-linux-$1.tar.gz" \
+    kotoba kubectl-kotoba kubectl_complete-kotoba LICENSE NOTICES.txt
 }
 
 # pack_image TARGET NAME ARCHITECTURE
@@ -69,6 +71,7 @@ pack_chart() {
   local chart=$work/kotoba-operator node_digest='' digest=''
   [[ -z $registry ]] || node_digest=@$(<"$work/kotoba.digest") digest=$(<"$work/kotoba-operator.digest")
   cp -r charts/kotoba-operator "$chart"
+  cp LICENSE "$chart"
   sed -i -e "s|^  repository: .*|  repository: $prefix/kotoba-operator|" -e "s|^  digest: .*|  digest: \"$digest\"|" \
     -e "s|^clusterImage: .*|clusterImage: $prefix/kotoba:$version$node_digest|" "$chart/values.yaml"
   "$helm" package "$chart" --destination "$work" >/dev/null
@@ -107,6 +110,8 @@ build() {
   rm -rf dist
   mkdir dist
   pack_programs "$architecture"
+  write_notices kotoba bin
+  write_notices kotoba-operator bin
   pack_image node kotoba "$architecture"
   pack_image operator kotoba-operator "$architecture"
   rm -rf bin/standalone
@@ -140,6 +145,7 @@ stage=${1:-}
 [[ $stage =~ ^(build|combine)?$ ]] || die "there is no stage $stage; the stages are: build combine"
 check_versions
 command -v buildah >/dev/null || die "the images need buildah: install it"
+command -v python3 >/dev/null || die "the notices need Python 3.10 or later: install it"
 if [[ $stage != build ]]; then helm=$(command -v helm || kind-test/cluster/build-tool.sh helm); fi
 if [[ $stage != combine ]]; then build; fi
 if [[ $stage != build ]]; then combine; fi

@@ -1,6 +1,12 @@
 # shellcheck shell=bash
 # Builds one image with buildah, without a registry, a daemon or the user's own image storage; sourced, never run.
 
+# write_notices PROGRAM FOLDER: writes the notices beside a program, where the Dockerfile takes them for the program's image.
+write_notices() {
+  "$(dirname "${BASH_SOURCE[0]}")/../../scripts/notices.py" "$1" >"$2/$1.notices"
+  chmod 644 "$2/$1.notices"
+}
+
 # archive_image TAG DOCKERFILE CONTEXT OUT_TAR [EXTRA bud ARGUMENTS...]
 archive_image() {
   local tag=$1 dockerfile=$2 context=$3 out=$4 storage

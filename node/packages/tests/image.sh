@@ -72,9 +72,27 @@ expect_answer() {
   [[ $answer == "$1" ]] || die "$3 has given $answer instead of $1"
 }
 
+# expect_notice ARCHIVE TITLE: checks that the notices in an image of one layer have a section with this title.
+expect_notice() {
+  local layer
+  layer=$(tar -xOf "$1" manifest.json | grep -oP '"Layers":\["\K[^"]+')
+  tar -xOf "$1" "$layer" | tar -xO licenses/NOTICES.txt | grep "^$2" >/dev/null || die "$1 lacks the notice of $2"
+}
+
 mkdir "$work"/{build,data,import}
 "$checkout/scripts/container-files.sh" "$1" "$work/build/standalone"
 "$checkout/kind-test/cluster/build-image.sh" standalone "$image" "$work/build" "$work/image.tar"
+
+say "each image has the notices of its program"
+expect_notice "$work/image.tar" 'tikv-jemalloc-sys '
+# Only the names of these two programs matter.
+install -D /dev/null "$work/node/kotoba"
+install -D /dev/null "$work/operator/kotoba-operator"
+for target in node operator; do
+  "$checkout/kind-test/cluster/build-image.sh" "$target" "localhost/$target:test" "$work/$target" "$work/$target.tar"
+done
+expect_notice "$work/node.tar" 'tikv-jemalloc-sys '
+expect_notice "$work/operator.tar" 'kube-runtime '
 
 ip netns add "$name"
 ip link add "kimg$$" type veth peer name eth0 netns "$name"

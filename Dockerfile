@@ -26,7 +26,7 @@ EXPOSE 8080
 ENTRYPOINT ["/kotoba-operator"]
 CMD ["run"]
 
-# This image replaces Neo4j's. It runs as root by default, because Docker creates a missing folder of a bind mount for root.
+# This image replaces Neo4j's. It starts as root by default, because Docker creates a missing folder of a bind mount for root.
 FROM scratch AS standalone
 COPY --from=build /standalone/ /
 ENV PATH=/bin

@@ -20,6 +20,8 @@ mkdir -p "$root"/{bin,etc,licenses}
 # Any user that the container is given can write here.
 mkdir -m 1777 "$root"/{data,tmp}
 install -m 755 "$program" "$root/bin/kotoba"
+# The program acts as a stand-in for Neo4j's shell when it is called by that name.
+ln -s kotoba "$root/bin/cypher-shell"
 install -m 755 "$(find "$work/busybox" -type f -path '*/bin/busybox')" "$root/bin/busybox"
 for applet in $("$root/bin/busybox" --list); do
   [[ $applet == busybox ]] || ln -s busybox "$root/bin/$applet"

@@ -132,6 +132,7 @@ done
 expect_answer Ada first-password "LOAD CSV FROM 'file:///people.csv' AS row CREATE (p:Person {name: row[0]}) RETURN p.name"
 expect_answer refused '' 'RETURN 1'
 ctr task exec --exec-id health "$name" sh -c 'wget -q --spider http://localhost:7474 || exit 1'
+ctr task exec --exec-id link "$name" /bin/sh -c '[ "$(command -v cypher-shell)" -ef /bin/kotoba ]'
 ctr task exec --exec-id query "$name" sh -c 'KOTOBA_PASSWORD=first-password kotoba --user neo4j query "RETURN 1"' >/dev/null
 [[ $(curl --silent --noproxy '*' --output /dev/null --write-out '%{http_code}' "http://$inside:7474/") == 200 ]] || die "port 7474 is not served"
 stop TERM

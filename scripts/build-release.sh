@@ -19,6 +19,16 @@ built=${CARGO_TARGET_DIR:-target}/$target/$profile
 # macOS has neither static programs nor objcopy.
 is_linux() { [[ $target == *-linux-* ]]; }
 
+# A static program that loads the host's NSS modules can crash, so the programs resolve names only through /etc/hosts and DNS.
+# Before 2.34, glibc had those two in modules as well.
+check_glibc() {
+  local version
+  version=$(getconf GNU_LIBC_VERSION)
+  printf '%s\n' 'glibc 2.34' "$version" | sort --version-sort --check=quiet && return
+  echo "a static build needs glibc 2.34 or later to resolve host names, and this system has $version; build with the Dockerfile instead" >&2
+  exit 1
+}
+
 build() {
   local flags=${RUSTFLAGS:-}
   if is_linux; then flags+=" -C target-feature=+crt-static"; fi
@@ -41,6 +51,8 @@ copy_to_folder() {
     chmod 755 "$folder/$program"
   done
 }
+
+if [[ $target == *-linux-gnu* ]]; then check_glibc; fi
 
 # The groups are built separately, because the libraries for Kubernetes would add features to those of the database.
 for group in "${groups[@]}"; do

@@ -73,6 +73,7 @@ part_oracle() {
 
 part_migration() {
   ignored_tests --test-threads=1 real_neo4j
+  node/packages/tests/run.sh bin/kotoba real_neo4j.py
 }
 
 part_conformance() {
@@ -116,6 +117,10 @@ part_neighbours() {
 
 part_readme() {
   scripts/first-commands.sh
+}
+
+part_static-packages() {
+  node/packages/tests/run.sh bin/kotoba test_static_program.py real_neo4j.py
 }
 
 part_endurance() {

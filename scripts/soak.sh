@@ -16,7 +16,7 @@ ordinary_stages=(
   "outages bombs large-transactions growth backups neighbours"
 )
 release_stages=(
-  "readme oldest-kubernetes oldest-upgrades programs-neo4j-5 large-moves large-graph endurance planted-faults"
+  "readme static-packages oldest-kubernetes oldest-upgrades programs-neo4j-5 large-moves large-graph endurance planted-faults"
 )
 # These parts depend on no real clock, so they run at the lowest priority.
 background_parts=(simulation model fuzz)

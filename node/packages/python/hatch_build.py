@@ -1,4 +1,8 @@
-"""Marks the wheel as one for Linux on this machine's architecture. The program is static, so any C library will do."""
+"""Marks the wheel as one for Linux on this machine's architecture.
+
+The program contains its own glibc, and resolves host names without the host's NSS modules. It therefore uses no library of the host,
+and the tags name both glibc and musl.
+"""
 
 import platform
 from typing import Any

@@ -1,13 +1,16 @@
 #!/usr/bin/env bash
-# Builds the packages that start a local database. It needs Rust, Python 3.10 with pip, and Node.js 20 with npm.
+# Builds and publishes the packages that start a local database. A build needs Rust, Python 3.10 with pip, and Node.js 20 with npm.
 #
 #   packages.sh platform PROGRAM FOLDER   writes the wheel and the npm package that hold this program for this machine's architecture
 #   packages.sh npm FOLDER                writes kotobadb.tgz, which depends on the npm packages of all architectures in the folder
+#   packages.sh publish-npm FOLDER        publishes the npm packages in the folder, except for those that the registry already has
 #
 # Only the architectures whose packages were built are offered.
 set -euo pipefail
 checkout=$(cd "$(dirname "$0")/.." && pwd)
 version=$(sed -n 's/^version = "\(.*\)"$/\1/p' "$checkout/Cargo.toml" | head -n 1)
+# npm accepts a package from the release workflow only if the package names the workflow's repository.
+repository=git+$(sed -n 's/^repository = "\(.*\)"$/\1/p' "$checkout/Cargo.toml").git
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -45,6 +48,7 @@ build_npm_platform() {
   "version": "$version",
   "description": "The program of the package kotobadb for Linux on $cpu",
   "license": "MIT",
+  "repository": {"type": "git", "url": "$repository"},
   "os": ["linux"],
   "cpu": ["$cpu"],
   "preferUnplugged": true
@@ -55,7 +59,7 @@ JSON
 
 # build_npm FOLDER
 build_npm() {
-  local archive fields=("version=$version")
+  local archive fields=("version=$version" repository.type=git "repository.url=$repository")
   for archive in "$1"/kotobadb-linux-*.tgz; do
     [[ -e $archive ]] || { echo "$1 has no package with the program: run packages.sh platform first" >&2 && exit 1; }
     fields+=("optionalDependencies.$(basename "$archive" .tgz)=$version")
@@ -71,6 +75,20 @@ build_npm() {
   pack_npm "$work/npm" "$1/kotobadb.tgz"
 }
 
+# publish_npm FOLDER: the packages with the programs come first, because kotobadb depends on them.
+publish_npm() {
+  local archive package
+  for archive in "$1"/kotobadb-linux-*.tgz "$1/kotobadb.tgz"; do
+    package=$(tar -xzOf "$archive" package/package.json |
+      node --print 'const { name, version } = JSON.parse(fs.readFileSync(0)); `${name}@${version}`')
+    if [[ $(npm view "$package" version 2>/dev/null) ]]; then
+      echo "$package is already published"
+    else
+      npm publish "$(realpath "$archive")"
+    fi
+  done
+}
+
 case ${1:-},$# in
   platform,3)
     "$checkout/scripts/notices.py" kotoba >"$work/NOTICES.txt"
@@ -78,5 +96,6 @@ case ${1:-},$# in
     build_npm_platform "$2" "$3"
     ;;
   npm,2) build_npm "$2" ;;
-  *) echo "usage: packages.sh platform PROGRAM FOLDER, or packages.sh npm FOLDER" >&2 && exit 2 ;;
+  publish-npm,2) publish_npm "$2" ;;
+  *) echo "usage: packages.sh platform PROGRAM FOLDER, or packages.sh npm|publish-npm FOLDER" >&2 && exit 2 ;;
 esac

@@ -30,6 +30,9 @@ check_versions() {
     [[ $(field $name charts/kotoba-operator/Chart.yaml) == "$version" ]] || die "$name in Chart.yaml is not $version, as in Cargo.toml"
   done
   [[ ${KOTOBA_TAG:-v$version} == "v$version" ]] || die "the tag is $KOTOBA_TAG, and Cargo.toml says $version"
+  # npm would refuse the packages only after everything else has been published.
+  [[ -z ${GITHUB_REPOSITORY:-} || $(field repository Cargo.toml) == */"$GITHUB_REPOSITORY" ]] ||
+    die "repository in Cargo.toml is not the address of $GITHUB_REPOSITORY"
 }
 
 # pack_programs ARCHITECTURE

@@ -2,13 +2,12 @@
 
 use std::io::{Read, Write};
 
-use kotoba_bolt::Version;
-use kotoba_graph::value::Value;
-use kotoba_harness::bolt::{BEGIN, Bolt, COMMIT, HELLO, LOGON, ROUTE, last_word, map};
+use kotoba_harness::bolt::{BEGIN, Bolt, COMMIT, last_word, map};
 use kotoba_harness::request::{connect, send};
 use kotoba_harness::wait::run;
 use serde_json::json;
 
+use super::protocols::run_python;
 use super::roles::{ACCESS, MATCH, WRITE, add_user, log_in, tenants};
 use super::{Secured, password};
 use crate::databases::run_in;
@@ -191,40 +190,6 @@ fn killing_its_own_connection_of_http_ends_the_transactions_that_an_application_
 }
 
 #[test]
-fn drivers_do_not_cache_home_databases_while_a_user_has_one() {
-    run(async {
-        let (secured, mut admin) = cluster_with_application().await;
-        let allows_cache = || {
-            let mut driver = Bolt::open_by_manifest(secured.cluster.bolt(1), Version(5, 8));
-            let (_, greeting) = driver.ask(HELLO, &[map([])]).unwrap();
-            format!("{:?}", greeting["hints"]).contains("ssr.enabled")
-        };
-        assert!(!allows_cache());
-        run_in(&mut admin, "system", &["REVOKE IMPERSONATE (clerk) ON DBMS FROM app"]);
-        assert!(!allows_cache(), "an admin can still impersonate the user");
-        run_in(&mut admin, "system", &["ALTER USER clerk REMOVE HOME DATABASE"]);
-        assert!(allows_cache());
-
-        let impersonation = map([("imp_user", "clerk".into())]);
-        let route = vec![map([]), Value::List(Vec::new()), impersonation.clone()];
-        let drivers = [(ROUTE, route), (BEGIN, vec![impersonation])].map(|request| {
-            let mut driver = Bolt::open_by_manifest(secured.cluster.bolt(1), Version(5, 8));
-            driver.ask(HELLO, &[map([])]).unwrap();
-            let login = [
-                ("scheme", "basic"),
-                ("principal", "admin"),
-                ("credentials", &password("admin")),
-            ];
-            driver
-                .ask(LOGON, &[map(login.map(|(key, text)| (key, text.into())))])
-                .unwrap();
-            (driver, request)
-        });
-        run_in(&mut admin, "system", &["ALTER USER clerk SET HOME DATABASE shop"]);
-        for (mut driver, (tag, fields)) in drivers {
-            driver.send(tag, &fields);
-            assert_eq!(last_word(&driver.answer().unwrap_err()), "DatabaseUnavailable");
-            assert_eq!(driver.answer().unwrap_err().code, "CLOSED");
-        }
-    });
+fn the_python_driver_follows_the_home_database_of_an_impersonated_user() {
+    run_python("impersonation.py", "admin");
 }

@@ -211,11 +211,16 @@ fn a_member_that_starts_lets_no_stranger_in_meanwhile() {
 
 #[test]
 fn the_python_driver_logs_in_over_tls() {
+    run_python("login.py", "reader");
+}
+
+/// Runs a program of the folder `drivers` as a user of a new closed cluster.
+pub(super) fn run_python(program: &str, user: &str) {
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let secured = runtime.block_on(Secured::closed(1));
     let status = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/drivers/run.sh"))
-        .args(["python==6.*", &secured.cluster.bolt(1).to_string(), "reader"])
-        .envs([("PROGRAM", "login.py"), ("KOTOBA_PASSWORD", &password("reader"))])
+        .args(["python==6.*", &secured.cluster.bolt(1).to_string(), user])
+        .envs([("PROGRAM", program), ("KOTOBA_PASSWORD", &password(user))])
         .env("SSL_CERT_FILE", secured.path("ca/ca.crt"))
         .status();
     match status.unwrap().code() {

@@ -82,8 +82,8 @@ struct Peer {
     version: Version,
     /// The client has chosen the version from a list.
     has_manifest: bool,
-    /// The greeting has allowed the driver to remember home databases.
-    caches_home_databases: bool,
+    /// The driver may leave the impersonated user out of a request for a routing table.
+    omits_impersonation: bool,
     state: State,
     /// From the first statement on: a member that starts has no gateway yet.
     session: Option<Session>,
@@ -143,7 +143,7 @@ pub async fn serve(
         client,
         version,
         has_manifest,
-        caches_home_databases: false,
+        omits_impersonation: false,
         state: State::Connected,
         session: None,
         database: String::new(),
@@ -474,16 +474,21 @@ impl Peer {
         if self.is_in_transaction() {
             return Err(invalid("ROUTE cannot be sent inside a transaction"));
         }
-        if asked.impersonated.is_some() && asked.database.is_none() {
-            self.check_home_cache()?;
-        }
+        let may_be_for_other_user =
+            self.omits_impersonation && asked.impersonated.is_none() && asked.database.is_none();
         self.options.impersonated = asked.impersonated;
         let database = self.admit(BOLT).await?.chosen_database(asked.database.as_deref());
         let table = Box::pin(route::table_for(&self.process, &self.handle, context, &database));
         let table = self.out.keep_alive_during(table).await?;
+        // The driver sends this name with its next transaction. An empty name means the home database of that transaction's user.
+        let name = if may_be_for_other_user && route::has_home_databases(&self.process) {
+            String::new()
+        } else {
+            database
+        };
         let entries = metadata::of([
             ("ttl", table.ttl_s.into()),
-            ("db", Value::String(database)),
+            ("db", Value::String(name)),
             ("servers", table.servers),
         ]);
         Ok(metadata::of([("rt", Value::Map(entries))]))

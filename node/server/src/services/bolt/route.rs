@@ -23,11 +23,29 @@ use crate::member::fitness::Impairment;
 const TTL_S: i64 = 60;
 /// If the table prefers some members, a stale one sends requests to a slower member, and no error tells the driver.
 const SHORT_TTL_S: i64 = 10;
+/// Some versions of these drivers leave out the impersonated user when they renew the table of a remembered home database.
+const DRIVERS_THAT_OMIT_IMPERSONATION: [&str; 2] = ["neo4j-python/", "neo4j-go/"];
 
 pub struct Table {
     pub ttl_s: i64,
     /// A list with a map for each role.
     pub servers: Value,
+}
+
+/// Returns whether a driver may ask for the home database of its own user when it means that of an impersonated user.
+pub fn omits_impersonation(driver: &str) -> bool {
+    DRIVERS_THAT_OMIT_IMPERSONATION
+        .iter()
+        .any(|name| driver.starts_with(name))
+}
+
+/// Returns whether the home databases of two users may differ. A member that has no catalogue yet assumes so.
+pub fn has_home_databases(process: &Process) -> bool {
+    let running = process.started().filter(|running| running.has_gateway());
+    running.is_none_or(|running| {
+        let profiles = &running.catalogue.get().access.roles.profiles;
+        profiles.values().any(|profile| profile.home.is_some())
+    })
 }
 
 /// The member that is asked.

@@ -3,7 +3,7 @@
 use std::sync::atomic::Ordering;
 
 use kotoba_bolt::Metadata;
-use kotoba_gateway::cypher::{Failure, code};
+use kotoba_gateway::cypher::Failure;
 use kotoba_graph::value::Value;
 
 use super::{Peer, State};
@@ -39,7 +39,9 @@ impl Peer {
         fields.finish("HELLO")?;
         self.process.connections.add(self.client, &self.handle, &user_agent);
 
-        let mut answer = self.greeting(product.as_ref().unwrap_or(&user_agent));
+        let driver = product.as_ref().unwrap_or(&user_agent);
+        self.omits_impersonation = self.version.names_database() && route::omits_impersonation(driver);
+        let mut answer = self.greeting(driver);
         // The answer names the patches that apply, so a driver knows that the others were declined.
         if !self.out.packer.dialect.is_utc && patches.iter().any(|patch| patch == "utc") {
             self.out.packer.dialect.is_utc = true;
@@ -64,37 +66,12 @@ impl Peer {
         Ok(metadata::of([("advertised_address", Value::String(address))]))
     }
 
-    /// Returns whether it is safe for drivers to remember the home databases of users.
-    ///
-    /// Some drivers for Python and Go leave out the impersonated user when they renew the routing table of a remembered database.
-    /// They then run the transaction in the home database of the user who has logged in. An admin may impersonate without a
-    /// privilege, and the greeting precedes the login, so any home database makes it unsafe.
-    fn may_cache_home_databases(&self) -> bool {
-        let running = self.process.started().filter(|running| running.has_gateway());
-        running.is_some_and(|running| {
-            let profiles = &running.catalogue.get().access.roles.profiles;
-            profiles.values().all(|profile| profile.home.is_none())
-        })
-    }
-
-    /// Ends a connection whose greeting has allowed what is no longer safe. A driver stops remembering home databases as soon
-    /// as one of its connections forbids it.
-    pub(super) fn check_home_cache(&mut self) -> Result<(), Failure> {
-        if !self.caches_home_databases || self.may_cache_home_databases() {
-            return Ok(());
-        }
-        self.state = State::Closed;
-        let message = "a user has been given a home database since this connection was opened: connect again";
-        Err(Failure::new(code::UNAVAILABLE, message))
-    }
-
     fn greeting(&mut self, driver: &str) -> Metadata {
         let receive_timeout_s = leaving::receive_timeout(&self.process, driver).as_secs().cast_signed();
         let mut hints = metadata::of([("connection.recv_timeout_seconds", receive_timeout_s.into())]);
         // Every member serves every request. Without this hint, a driver asks the address that it was given for the name of the
         // database before each transaction.
-        self.caches_home_databases = self.version.names_database() && self.may_cache_home_databases();
-        if self.caches_home_databases {
+        if self.version.names_database() {
             hints.insert("ssr.enabled".to_owned(), true.into());
         }
         let mut answer = metadata::of([

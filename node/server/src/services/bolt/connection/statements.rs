@@ -54,9 +54,6 @@ impl Peer {
         asked: TransactionOptions,
         call: Call,
     ) -> Result<(Caller, Options), Failure> {
-        if asked.impersonated.is_some() {
-            self.check_home_cache()?;
-        }
         self.options.impersonated.clone_from(&asked.impersonated);
         let caller = self.admit(call).await?;
         let database = caller.chosen_database(asked.database.as_deref());

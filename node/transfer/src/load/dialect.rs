@@ -15,7 +15,7 @@ use super::field::{Decimal, parse_date_format};
 use super::mapping::Mapping;
 
 /// What divides columns in files that people bring.
-const DELIMITERS: [char; 4] = [',', ';', '\t', '|'];
+pub(super) const DELIMITERS: [char; 4] = [',', ';', '\t', '|'];
 /// Lines that are looked at where the header alone does not tell the delimiter.
 const COMPARED_LINES: usize = 20;
 
@@ -34,12 +34,18 @@ pub(super) struct Dialect {
     /// Inside quotes, read \" as a quote and \\ as a backslash, as Spark writes them; spaces around fields are kept
     #[arg(long)]
     pub backslash_escapes: bool,
-    /// Make a property such as address.town of each entry of a struct in Parquet, or of an object in flat JSON Lines
+    /// Make a property such as address.town of each entry of a struct in Parquet, or of an object in a table of JSON
     #[arg(long)]
     pub flatten: bool,
-    /// Keep the spaces around unquoted fields, as neo4j-admin does
+    /// Keep the spaces around all unquoted fields, also around ids, and also if the header has spaces after its delimiters
     #[arg(long)]
     pub keep_spaces: bool,
+    /// Remove the spaces around unquoted strings
+    #[arg(long, conflicts_with = "keep_spaces")]
+    pub trim_strings: bool,
+    /// Read the fields that a row omits at its end as missing values
+    #[arg(long)]
+    pub fill_short_rows: bool,
     /// Text encoding of the files if it is not UTF-8 or UTF-16, such as windows-1252 or gbk
     #[arg(long, alias = "input-encoding", value_name = "NAME", value_parser = parse_encoding)]
     pub encoding: Option<&'static Encoding>,
@@ -74,20 +80,28 @@ pub(super) struct Format {
     pub delimiter: u8,
     pub array_delimiter: char,
     pub quote: Quote,
-    /// True if the rows are read as [`super::spaces`] describes. Without quotes, spaces are kept anyway.
-    pub keeps_spaces: bool,
+    pub spaces: Spaces,
     pub has_backslash_escapes: bool,
+}
+
+/// What becomes of the spaces around an unquoted field.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Spaces {
+    Kept,
+    /// They are kept in string properties, and removed from ids and from other values.
+    KeptInStrings,
+    /// They are removed, because the first line has a space after each delimiter.
+    Padding,
+    Removed,
 }
 
 impl From<Format> for rows::Format {
     fn from(format: Format) -> Self {
         let Format { delimiter, quote, .. } = format;
-        let style = if format.has_backslash_escapes {
-            Style::Neo4j
-        } else if format.keeps_spaces {
-            Style::Exact
-        } else {
-            Style::Spreadsheet
+        let style = match format.spaces {
+            _ if format.has_backslash_escapes => Style::Neo4j,
+            Spaces::Kept | Spaces::KeptInStrings => Style::Exact,
+            Spaces::Padding | Spaces::Removed => Style::Spreadsheet,
         };
         rows::Format {
             delimiter,
@@ -104,7 +118,7 @@ impl Default for Format {
             delimiter: b',',
             array_delimiter: ';',
             quote: Quote::Character(b'"'),
-            keeps_spaces: false,
+            spaces: Spaces::KeptInStrings,
             has_backslash_escapes: false,
         }
     }
@@ -112,20 +126,18 @@ impl Default for Format {
 
 impl Dialect {
     pub(super) fn of_mapping(mapping: &Mapping) -> Result<Self, LayoutError> {
-        let separator = |setting, text: &Option<String>| match text {
-            Some(text) => parse_separator(text)
-                .map(Some)
-                .map_err(|value| LayoutError::Setting { setting, value }),
-            None => Ok(None),
-        };
         let wrong = |setting| move |value| LayoutError::Setting { setting, value };
+        let separator = |text: &Option<String>| text.as_deref().map(parse_separator).transpose();
         let quote = mapping.quote.as_deref().map(parse_quote).transpose();
         let encoding = mapping.encoding.as_deref().map(parse_encoding).transpose();
         let decimal = mapping.decimal.as_deref().map(str::parse).transpose();
         let date_format = mapping.date_format.as_deref().map(parse_date_format).transpose();
+        if mapping.keep_spaces && mapping.trim_strings {
+            return Err(wrong("trim_strings")("not allowed with keep_spaces".to_owned()));
+        }
         Ok(Dialect {
-            delimiter: separator("delimiter", &mapping.delimiter)?,
-            array_delimiter: separator("array_delimiter", &mapping.array_delimiter)?,
+            delimiter: separator(&mapping.delimiter).map_err(wrong("delimiter"))?,
+            array_delimiter: separator(&mapping.array_delimiter).map_err(wrong("array_delimiter"))?,
             quote: quote.map_err(wrong("quote"))?,
             encoding: encoding.map_err(wrong("encoding"))?,
             skip_lines: mapping.skip_lines,
@@ -133,11 +145,9 @@ impl Dialect {
             date_format: date_format.map_err(wrong("date_format"))?,
             nulls: mapping.null.clone(),
             keep_spaces: mapping.keep_spaces,
-            id_type: None,
-            id_property: None,
-            json_lists: false,
-            backslash_escapes: false,
-            flatten: false,
+            trim_strings: mapping.trim_strings,
+            fill_short_rows: mapping.fill_short_rows,
+            ..Dialect::default()
         })
     }
 
@@ -151,12 +161,10 @@ impl Dialect {
             decimal: self.decimal.or(other.decimal),
             date_format: self.date_format.clone().or(other.date_format.clone()),
             nulls: [self.nulls.as_slice(), &other.nulls].concat(),
-            keep_spaces: self.keep_spaces || other.keep_spaces,
-            id_type: self.id_type.clone(),
-            id_property: self.id_property.clone(),
-            json_lists: self.json_lists,
-            backslash_escapes: self.backslash_escapes,
-            flatten: self.flatten,
+            keep_spaces: self.keep_spaces || other.keep_spaces && !self.trim_strings,
+            trim_strings: self.trim_strings || other.trim_strings && !self.keep_spaces,
+            fill_short_rows: self.fill_short_rows || other.fill_short_rows,
+            ..self.clone()
         }
     }
 
@@ -173,7 +181,16 @@ impl Dialect {
         let (named, passed_over) = named_delimiter(beginning);
         let delimiter = match self.delimiter.or(named) {
             Some(delimiter) => delimiter,
-            None => recognised(&beginning[passed_over..], quote)?,
+            None => recognised(beginning, quote)?,
+        };
+        let spaces = if self.trim_strings {
+            Spaces::Removed
+        } else if self.keep_spaces || self.backslash_escapes || quote == Quote::None {
+            Spaces::Kept
+        } else if is_padded(&beginning[passed_over.min(beginning.len())..], delimiter as u8) {
+            Spaces::Padding
+        } else {
+            Spaces::KeptInStrings
         };
         let format = Format {
             // `parse_separator` lets only ASCII through.
@@ -181,7 +198,7 @@ impl Dialect {
             // Also where columns have it: a list is quoted there.
             array_delimiter: self.array_delimiter.unwrap_or(';'),
             quote,
-            keeps_spaces: self.keep_spaces && quote != Quote::None,
+            spaces,
             has_backslash_escapes: self.backslash_escapes,
         };
         if self.backslash_escapes && quote == Quote::None {
@@ -192,6 +209,17 @@ impl Dialect {
         }
         Ok((format, passed_over))
     }
+}
+
+/// Returns whether the first line has a space after each delimiter, as in `id, name`.
+fn is_padded(text: &[u8], delimiter: u8) -> bool {
+    let line = text
+        .trim_ascii_start()
+        .split(|byte| matches!(byte, b'\n' | b'\r'))
+        .next();
+    let fields = line.unwrap_or_default().split(|byte| *byte == delimiter).skip(1);
+    let mut fields = fields.filter(|field| !field.is_empty()).peekable();
+    fields.peek().is_some() && fields.all(|field| field.starts_with(b" "))
 }
 
 /// How many lines stand above a header that shows by its roles: a title, or comments.
@@ -215,7 +243,7 @@ pub(super) fn lines_above_header(beginning: &[u8]) -> u16 {
 }
 
 /// The delimiter that Excel was told in the first line, and that line's length.
-fn named_delimiter(beginning: &[u8]) -> (Option<char>, usize) {
+pub(super) fn named_delimiter(beginning: &[u8]) -> (Option<char>, usize) {
     let end = beginning.iter().position(|byte| *byte == b'\n');
     let line = &beginning[..end.unwrap_or(beginning.len())];
     let named = line.trim_ascii_end().strip_prefix(b"sep=");

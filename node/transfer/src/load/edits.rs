@@ -1,4 +1,5 @@
-//! Changes the rows of a text file as they are read: it adds the columns of the file's folders, and rewrites ids. Pure.
+//! Changes the rows of a text file as they are read: it trims fields, fills short rows, adds the columns of the file's
+//! folders, and rewrites ids. Pure.
 
 use csv::StringRecord;
 use kotoba_proto::v1::Value;
@@ -6,23 +7,45 @@ use kotoba_proto::v1::Value;
 use super::guess::whole_ids;
 use super::parquet::plain_text;
 
+/// The characters that count as spaces around a field.
+pub(super) const BLANKS: [char; 2] = [' ', '\t'];
+
 /// What is changed in each row of one file.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Edits {
-    /// The number of columns that the file itself has.
-    pub stored_width: usize,
-    /// The values of the columns that its folders name.
+    /// The columns whose unquoted fields keep their spaces while other fields are trimmed, in ascending order.
+    pub untrimmed: Vec<usize>,
+    /// True if the fields that a row omits at its end are empty.
+    pub fills_rows: bool,
+    /// The values of the last columns, which come from the names of the file's folders.
     pub partition: Vec<Value>,
     /// The columns whose ids are integers that may be written as floats.
     pub whole_ids: Vec<usize>,
 }
 
 impl Edits {
-    pub(super) fn apply(&self, record: &mut StringRecord) {
+    /// Removes the spaces around unquoted fields. Returns false if the row has nothing but spaces.
+    pub(super) fn trim(&self, record: &mut StringRecord, was_quoted: impl Fn(usize) -> bool) -> bool {
+        if !record.iter().any(has_spaces) {
+            return true;
+        }
+        let written = std::mem::take(record);
+        for (index, text) in written.iter().enumerate() {
+            let is_kept = was_quoted(index) || self.untrimmed.binary_search(&index).is_ok();
+            record.push_field(if is_kept { text } else { text.trim_matches(BLANKS) });
+        }
+        !written.as_slice().trim_matches(BLANKS).is_empty()
+    }
+
+    /// Applies the other changes to a row of a file that itself has `stored_width` columns.
+    pub(super) fn apply(&self, record: &mut StringRecord, stored_width: usize) {
+        while self.fills_rows && record.len() < stored_width {
+            record.push_field("");
+        }
         // The values go behind the file's own columns, so that a row that is too short or too long stays so.
-        if !self.partition.is_empty() && record.len() >= self.stored_width {
-            let surplus = Vec::from_iter(record.iter().skip(self.stored_width).map(str::to_owned));
-            record.truncate(self.stored_width);
+        if !self.partition.is_empty() && record.len() >= stored_width {
+            let surplus = Vec::from_iter(record.iter().skip(stored_width).map(str::to_owned));
+            record.truncate(stored_width);
             for value in &self.partition {
                 record.push_field(&plain_text(value).unwrap_or_default());
             }
@@ -40,4 +63,9 @@ impl Edits {
             }
         }
     }
+}
+
+/// Returns whether a field begins or ends with a space.
+pub(super) fn has_spaces(text: &str) -> bool {
+    matches!(text.as_bytes(), [b' ' | b'\t', ..] | [.., b' ' | b'\t'])
 }

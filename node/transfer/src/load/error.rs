@@ -114,13 +114,39 @@ pub enum LayoutError {
     Missing { role: &'static str },
     #[error(
         "cannot tell which of the columns {present} are the ends of a relationship: name them with --start-column and \
-         --end-column, or use --edge-list for a file without a header"
+         --end-column (a file without a header is loaded with --edge-list)"
     )]
     NoEnds { present: String },
-    #[error("the id {id:?} is also in {other}, but plain tables share one set of ids")]
+    #[error(
+        "the id {id:?} is also in {other}, but plain tables share one set of ids unless --start-label and --end-label \
+         name the table of each end"
+    )]
     SharedId { id: String, other: String },
-    #[error("column {0} is given two roles")]
+    #[error("column {0} cannot have two roles: name another column for one of them")]
     TwoRoles(usize),
+    /// A file has two plausible meanings. Each comes with the option that selects it.
+    #[error("{observation}: if {}; if {}", meanings[0], meanings[1])]
+    Ambiguous { observation: String, meanings: [String; 2] },
+    #[error(
+        "the file says that its columns name two kinds of nodes: give their labels with --start-label and --end-label"
+    )]
+    TwoKinds,
+    #[error(
+        "the table has neither the label of --start-label nor that of --end-label: give one as in --nodes \
+         FILE=Label, or as in :ID(Label) if its header has :ID"
+    )]
+    NeitherEnd,
+    #[error("the file has {found} columns, but the header of the mapping has {expected}")]
+    HeaderWidth { found: usize, expected: usize },
+    #[error(
+        "line {line} declares {declared} entries, but the matrix has {found}: download the file again, or load it as it \
+         is with --skip-lines {line}"
+    )]
+    MatrixSize { line: u64, declared: u64, found: u64 },
+    #[error("the file is a tar archive: unpack it, and load the unpacked files")]
+    Tar,
+    #[error("the file is binary, and in none of the formats that can be loaded: convert it to CSV or Parquet")]
+    Binary,
     #[error("the file is {0}, which cannot be loaded: convert it to {1}")]
     Unsupported(&'static str, &'static str),
     #[error(
@@ -173,8 +199,8 @@ pub enum LayoutError {
     #[error("the file is XML, but not GraphML: export the graph as GraphML, CSV or Parquet")]
     OtherXml,
     #[error(
-        "the file is JSON, but not that of apoc.export.json: convert it to JSON Lines, CSV or Parquet, or read it in a \
-         statement with apoc.load.json"
+        "the file is JSON, but neither objects in lines or in an array, nor an object with a list of nodes, nor an export \
+         of APOC: convert it to one of these, or read it in a statement with apoc.load.json"
     )]
     OtherJson,
     #[error("the file is a Cypher script: run it with kotoba query --file")]
@@ -190,6 +216,11 @@ pub enum LayoutError {
 }
 
 impl LayoutError {
+    pub(super) fn ambiguous(observation: String, one: &str, other: &str) -> Self {
+        let meanings = [one, other].map(str::to_owned);
+        LayoutError::Ambiguous { observation, meanings }
+    }
+
     pub(super) fn no_header(first: &csv::StringRecord) -> Self {
         LayoutError::NoHeader {
             first: first.iter().take(4).map(excerpt).collect::<Vec<_>>().join(", "),
@@ -253,8 +284,12 @@ pub struct BadRow {
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RowError {
-    #[error("{found} fields where the header has {expected}")]
-    Fields { found: usize, expected: usize },
+    #[error(
+        "{found} fields where the header has {expected} (--fill-short-rows reads the omitted fields as missing values)"
+    )]
+    ShortRow { found: usize, expected: usize },
+    #[error("{found} fields where the header has {expected} (if a title precedes the header, use --skip-lines)")]
+    LongRow { found: usize, expected: usize },
     #[error("column {column:?}: {problem}")]
     Value { column: String, problem: String },
     #[error("the id is empty")]
@@ -290,7 +325,10 @@ pub enum RowError {
     TooLong(usize),
     #[error("the row has more than {0} fields")]
     TooWide(usize),
-    #[error("column {column} has no name, and holds {text:?}: name it, or leave it out as :IGNORE")]
+    #[error(
+        "column {column} has no name, and holds {text:?}: name it, or leave it out as :IGNORE (if a title precedes the \
+             header, use --skip-lines)"
+    )]
     Unnamed { column: usize, text: String },
     #[error("this line repeats the header, perhaps because files were concatenated: remove the line")]
     Header,

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 use std::str::FromStr;
-use std::sync::Arc;
 
 use csv::StringRecord;
 use kotoba_proto::KotobaCluster;
@@ -13,7 +12,6 @@ use kotoba_proto::v1::{FindNodes, ListValue, PropertyFilter, Value, row};
 use super::error::LoadError;
 use super::layout::EdgeLayout;
 use super::plan::{Plan, Source};
-use kotoba_import::rows::Next;
 use kotoba_terminal::PAGE_ROWS;
 
 const MAX_LOOKED_UP: usize = 100_000;
@@ -134,31 +132,24 @@ impl Existing {
 
 /// The ids of a space at the ends of relationships; none where reading all nodes is as quick.
 fn named_ids(space: &str, edges: &[Source<EdgeLayout>]) -> Result<Option<Vec<String>>, LoadError> {
-    let (mut ids, mut record) = (BTreeSet::new(), StringRecord::new());
+    let mut ids = BTreeSet::new();
+    let mut are_few = true;
     for Source { table, layout } in edges {
-        let mut rows = table.rows(&Arc::default())?;
-        // The header may turn out to be a row.
-        record.clone_from(&table.header);
-        loop {
+        let mut add = |record: &StringRecord| {
             let ends = [&layout.start, &layout.end]
                 .into_iter()
                 .filter(|end| end.space == space);
-            for id in ends.filter_map(|end| end.id(&record)) {
-                if ids.len() == MAX_LOOKED_UP || id.len() > MAX_ID_BYTES {
-                    return Ok(None);
-                }
+            for id in ends.filter_map(|end| end.id(record)) {
+                are_few &= ids.len() < MAX_LOOKED_UP && id.len() <= MAX_ID_BYTES;
                 ids.insert(id);
             }
-            // The load itself reports what is wrong with a row.
-            if let Next::End = rows
-                .next(&mut record)
-                .map_err(|source| table.input.unreadable(source))?
-            {
-                break;
-            }
-        }
+            are_few
+        };
+        // The header may turn out to be a row.
+        add(&table.header);
+        table.scan(add)?;
     }
-    Ok(Some(Vec::from_iter(ids)))
+    Ok(are_few.then(|| Vec::from_iter(ids)))
 }
 
 #[cfg(test)]

@@ -10,17 +10,22 @@ use regex::bytes::Regex;
 use super::error::{LayoutError, LoadError};
 use super::files;
 use super::input::Input;
+use super::records::RecordSyntax;
 
 /// Comments and a document type may come before the first element of XML.
 const TEXT_BYTES: u64 = 16 << 10;
+/// The offset of the magic field in the header of a tar archive.
+const TAR_MARK_AT: usize = 257;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FileKind {
     Csv,
     Parquet,
     ApocJson,
-    /// Each line is a flat JSON object.
-    JsonLines,
+    /// A table of JSON objects, in lines or in an array.
+    Json(RecordSyntax),
+    /// A JSON object with lists of nodes and of links, as NetworkX and D3 have it.
+    NodeLink,
     /// The JSON Lines of `kotoba export`.
     Exported,
     /// This has the encoding that the file declares.
@@ -43,6 +48,10 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
         LazyLock::new(|| pattern(r#"^\{"cid":"\w+","id":\d+,("labels":\[.*\],)?"properties":\{"#));
     static JSON_LINE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\s*\{(?-u:[^\n])*(\}\s*\n|$)"));
     static NODE_LINK: LazyLock<Regex> = LazyLock::new(|| pattern(r#""(nodes|links|edges)"\s*:\s*\[\s*\{"#));
+    static NETWORKX: LazyLock<Regex> = LazyLock::new(|| pattern(r#"^\s*\{\s*"directed"\s*:\s*\w+,\s*"multigraph""#));
+    static SECOND_LINE: LazyLock<Regex> = LazyLock::new(|| pattern(r"\}\s*[\r\n]\s*\{"));
+    static OTHER_ARRAY: LazyLock<Regex> = LazyLock::new(|| pattern(r#"^\s*\[\s*(\[\s*[-\d"]|\]\s*$)"#));
+    static BINARY: LazyLock<Regex> = LazyLock::new(|| pattern(r"(?-u)^([^\n\x00]*\x00){4}"));
     static CYPHER: LazyLock<Regex> = LazyLock::new(|| {
         pattern(
             r"^(\s*//.*\n|\s*/\*(?s:.*?)\*/)*\s*(:begin\s|BEGIN\r?\n|(CREATE|UNWIND|MERGE) ([A-Z(\[].*[({]|\(\w*:))",
@@ -69,7 +78,11 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
     let text = beginning(&mut input.text(encoding, &Arc::default())?, TEXT_BYTES);
     let text = text.map_err(|error| input.unreadable(error))?;
     let refuse = |problem| Err(input.misunderstood(problem));
-    if files::is_csv(&input.path) {
+    if text.get(TAR_MARK_AT..).is_some_and(|rest| rest.starts_with(b"ustar")) && text.contains(&0) {
+        refuse(LayoutError::Tar)
+    } else if BINARY.is_match(&text) {
+        refuse(LayoutError::Binary)
+    } else if files::is_csv(&input.path) {
         // The first field of a table without a header may hold any text.
         Ok(FileKind::Csv)
     } else if XML.is_match(&text) && GRAPHML.is_match(&text) {
@@ -84,15 +97,21 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
         refuse(LayoutError::OtherXml)
     } else if EXPORTED.is_match(&text) {
         Ok(FileKind::Exported)
+    } else if NETWORKX.is_match(&text) {
+        Ok(FileKind::NodeLink)
     } else if JSON.is_match(&text) && APOC.is_match(&text) {
         Ok(FileKind::ApocJson)
-    } else if JSON.is_match(&text) && JSON_LINE.is_match(&text) && !NODE_LINK.is_match(&text) {
-        Ok(FileKind::JsonLines)
+    } else if JSON.is_match(&text) && text.trim_ascii_start().starts_with(b"[") {
+        Ok(FileKind::Json(RecordSyntax::JsonArray))
+    } else if JSON.is_match(&text) && NODE_LINK.is_match(&text) && !SECOND_LINE.is_match(&text) {
+        Ok(FileKind::NodeLink)
+    } else if JSON.is_match(&text) && JSON_LINE.is_match(&text) {
+        Ok(FileKind::Json(RecordSyntax::JsonLines))
     } else if GML.is_match(&text) {
         refuse(LayoutError::Unsupported("GML", "GraphML"))
     } else if PAJEK.is_match(&text) {
         refuse(LayoutError::Unsupported("a network of Pajek", "GraphML"))
-    } else if JSON.is_match(&text) {
+    } else if JSON.is_match(&text) || OTHER_ARRAY.is_match(&text) {
         refuse(LayoutError::OtherJson)
     } else if CYPHER.is_match(&text) {
         refuse(LayoutError::Script)

@@ -248,8 +248,8 @@ async fn a_file_that_cannot_be_loaded_is_named_by_its_format_with_the_way_forwar
         (b"DZV1\x28\xb5\x2f\xfd".to_vec(), "run kotoba migrate"),
         (b"<?xml version='1.0'?><gexf/>".to_vec(), "XML, but not GraphML"),
         (
-            br#"[{"name": "Ada"}]"#.to_vec(),
-            "JSON, but not that of apoc.export.json",
+            b"{\n\"name\": \"Ada\"\n}".to_vec(),
+            "JSON, but neither objects in lines",
         ),
         (
             [outside, graphml("<node id='a'><data key='k'>&x;</data></node>")].concat(),

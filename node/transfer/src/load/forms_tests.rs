@@ -440,6 +440,7 @@ async fn the_examples_of_the_manual_load() {
         loaded,
         [
             "3 nodes, 2 relationships",
+            "3 nodes, 2 relationships",
             graph,
             graph,
             graph,

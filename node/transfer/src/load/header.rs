@@ -9,6 +9,7 @@ use super::error::LayoutError;
 use super::field::options::{cut_brackets, split_options};
 use super::field::{Defaults, TaggedType, Zone};
 use super::layout::{Column, EdgeLayout, End, LabelColumn, Layout, NodeLayout, Shared};
+use super::neptune;
 
 pub(crate) const ARRAY_DELIMITER: &str = "array-delimiter";
 
@@ -41,7 +42,7 @@ enum Role {
 /// Reads the header of a file of nodes, whose nodes all get `labels`.
 pub(super) fn nodes(
     header: &StringRecord,
-    labels: Vec<String>,
+    mut labels: Vec<String>,
     array_delimiter: char,
     id_type: Option<&ValueType>,
 ) -> Result<NodeLayout, LayoutError> {
@@ -60,6 +61,9 @@ pub(super) fn nodes(
         index,
         names: Default::default(),
     });
+    if labels.is_empty() && !roles.contains(&Role::Label) && is_gremlin(header) {
+        labels.push(neptune::DEFAULT_LABEL.to_owned());
+    }
     Ok(NodeLayout {
         id: id.columns,
         space: id.space,
@@ -75,10 +79,9 @@ fn is_of_nodes(header: &StringRecord, roles: &[Role]) -> Result<(), LayoutError>
         return Err(LayoutError::BothKinds);
     }
     let is_typed = header.iter().any(|column| column.contains(':'));
-    let is_named = matches!(roles.first(), Some(Role::Property { key, .. }) if !is_value(key));
-    match is_typed || is_named || roles.first() == Some(&Role::Unnamed) {
-        true => Ok(()),
-        false => Err(LayoutError::no_header(header)),
+    match roles.first() {
+        Some(Role::Property { key, .. }) if !is_typed && is_value(key) => Err(LayoutError::no_header(header)),
+        _ => Ok(()),
     }
 }
 
@@ -120,6 +123,8 @@ pub(super) fn edges(
     let start = end(|role| matches!(role, Role::Start { .. }), ":START_ID")?;
     let end = end(|role| matches!(role, Role::End { .. }), ":END_ID")?;
     let type_column = only(&roles, ":TYPE", |role| *role == Role::Type)?;
+    let has_neptune_type = type_column.is_none() && is_gremlin(header);
+    let default_type = default_type.or_else(|| has_neptune_type.then(|| neptune::DEFAULT_TYPE.to_owned()));
     if type_column.is_none() && default_type.is_none() {
         return Err(LayoutError::NoType);
     }
@@ -151,15 +156,28 @@ pub(super) fn either(
 
 /// Returns whether a column of a header has the role of an id or of an end.
 pub(super) fn has_ids(header: &StringRecord) -> bool {
-    header.iter().any(|column| match role(column) {
-        Ok(role) => {
-            matches!(role, Role::Id { .. } | Role::Start { .. } | Role::End { .. })
-                || column == "~id"
-                || column == "~from"
-        }
+    header
+        .iter()
+        .any(|column| is_id(column) || column == "~id" || column == "~from")
+}
+
+fn is_id(column: &str) -> bool {
+    match role(column) {
+        Ok(role) => matches!(role, Role::Id { .. } | Role::Start { .. } | Role::End { .. }),
         // An id with a wrong option is reported as such.
         Err(_) => column.to_ascii_uppercase().contains(":ID"),
-    })
+    }
+}
+
+/// Returns whether a header is in the Gremlin format of Amazon Neptune.
+pub(super) fn is_gremlin(header: &StringRecord) -> bool {
+    header.iter().any(|column| ["~id", "~from", "~label"].contains(&column)) && !header.iter().any(is_id)
+}
+
+/// Returns whether a column of a header has a role such as `TYPE`.
+pub(super) fn has_role(header: &StringRecord, role: &str) -> bool {
+    let mut kinds = header.iter().filter_map(|column| column.rsplit_once(':'));
+    kinds.any(|(_, kind)| kind.eq_ignore_ascii_case(role))
 }
 
 /// Returns whether a column can be read as a role or a property.
@@ -168,32 +186,23 @@ pub(super) fn is_understood(column: &str) -> bool {
 }
 
 fn roles(header: &StringRecord) -> Result<Vec<Role>, LayoutError> {
-    let mut roles = header.iter().map(role).collect::<Result<Vec<_>, _>>()?;
-    let has_ids = |role: &Role| matches!(role, Role::Id { .. } | Role::Start { .. } | Role::End { .. });
-    if !roles.iter().any(has_ids) {
-        apply_neptune_roles(header, &mut roles);
+    let translated = is_gremlin(header).then(|| neptune::translated(header));
+    let columns = translated.as_ref().unwrap_or(header);
+    let mut roles = columns.iter().map(role).collect::<Result<Vec<_>, _>>()?;
+    // In Neptune's openCypher format, a relationship has an id too. As for a node, it is stored if its column has a name.
+    let is_of_edges = roles.iter().any(|role| matches!(role, Role::Start { .. }));
+    let is_open_cypher = is_of_edges && roles.iter().any(|role| matches!(role, Role::Id { .. }));
+    for role in &mut roles {
+        match role {
+            Role::Id { key, value_type, .. } if is_open_cypher => {
+                let column_type = (value_type.take().unwrap_or(ValueType::String), Defaults::default());
+                *role = key.take().map_or(Role::Ignore, |key| property(&key, column_type));
+            }
+            Role::Property { defaults, .. } => defaults.is_neptune = translated.is_some() || is_open_cypher,
+            _ => {}
+        }
     }
     Ok(roles)
-}
-
-/// Gives their roles to the columns `~id`, `~label`, `~from` and `~to` of Amazon Neptune's files.
-fn apply_neptune_roles(header: &StringRecord, roles: &mut [Role]) {
-    let is_of_edges = header.iter().any(|column| column == "~from");
-    let space = String::new;
-    for (column, role) in header.iter().zip(roles) {
-        *role = match column {
-            "~from" => Role::Start { space: space() },
-            "~to" if is_of_edges => Role::End { space: space() },
-            "~label" if is_of_edges => Role::Type,
-            "~label" => Role::Label,
-            "~id" if !is_of_edges => Role::Id {
-                space: space(),
-                key: Some(column.to_owned()),
-                value_type: None,
-            },
-            _ => continue,
-        };
-    }
 }
 
 /// Returns the property that a column describes, if the column has the form `name:type` and the type is known.
@@ -233,6 +242,8 @@ fn role(column: &str) -> Result<Role, LayoutError> {
         "" if name.is_empty() => Role::Unnamed,
         _ if name.is_empty() => return Err(column_error(column, "a property needs a name")),
         "" => property(name, column_type(column, "string")?),
+        // Neptune's openCypher format has this name too.
+        "LOCALDATE" => property(name, column_type(column, "date")?),
         // The type of an end means nothing: `:START_ID:int`.
         _ if [":START_ID", ":END_ID"]
             .iter()

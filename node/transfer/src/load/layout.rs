@@ -96,6 +96,20 @@ impl Layout {
         }
     }
 
+    /// Returns the positions of the properties that hold strings or lists of strings, and are not ids.
+    pub(super) fn string_columns(&self) -> Vec<usize> {
+        let has_strings = |column: &&Column| match &column.value_type {
+            ValueType::List(element) => **element == ValueType::String,
+            scalar => *scalar == ValueType::String,
+        };
+        let ids = self.id_columns();
+        let strings = self.shared().properties.iter().filter(has_strings);
+        strings
+            .map(|column| column.index)
+            .filter(|index| !ids.contains(index))
+            .collect()
+    }
+
     /// Returns the positions of the columns that hold ids.
     pub(super) fn id_columns(&self) -> Vec<usize> {
         match self {
@@ -217,9 +231,11 @@ impl Shared {
         // A delimiter at the end of a line adds an empty field.
         let has_extra = record.iter().skip(self.width).any(|field| !field.is_empty());
         if has_extra || (record.len()..self.width).any(|index| self.unnamed.binary_search(&index).is_err()) {
-            return Err(RowError::Fields {
-                found: record.len(),
-                expected: self.width,
+            let (found, expected) = (record.len(), self.width);
+            return Err(if has_extra {
+                RowError::LongRow { found, expected }
+            } else {
+                RowError::ShortRow { found, expected }
             });
         }
         if let Some(index) = self
@@ -342,7 +358,10 @@ mod tests {
                 .unwrap_err()
                 .to_string()
         };
-        assert_eq!(problem(&["a"]), "1 fields where the header has 3");
+        assert_eq!(
+            problem(&["a"]),
+            "1 fields where the header has 3 (--fill-short-rows reads the omitted fields as missing values)"
+        );
         assert_eq!(problem(&["", "1", ""]), "the id is empty");
         assert_eq!(
             problem(&["a", "x", ""]),

@@ -11,6 +11,7 @@ use kotoba_proto::value::ValueType;
 use serde::Deserialize;
 
 use super::error::LayoutError;
+use super::guess::ends;
 use super::header::{column_type, typed_property};
 use super::layout::{Column, EdgeLayout, End, LabelColumn, NodeLayout, Shared};
 
@@ -29,6 +30,10 @@ pub(super) struct Mapping {
     pub skip_lines: Option<u16>,
     #[serde(default)]
     pub keep_spaces: bool,
+    #[serde(default)]
+    pub trim_strings: bool,
+    #[serde(default)]
+    pub fill_short_rows: bool,
     pub decimal: Option<String>,
     pub date_format: Option<String>,
     /// Texts that stand for a missing value.
@@ -172,18 +177,7 @@ impl EdgeFile {
 
 /// Returns whether the first column seems to be neither end, like the row numbers in `,source,target`.
 fn begins_with_another_column(header: &StringRecord) -> bool {
-    const ENDS: [[&str; 2]; 3] = [["source", "target"], ["src", "dst"], ["from", "to"]];
-    let follow_it =
-        |[start, end]: &[&str; 2]| header[1].eq_ignore_ascii_case(start) && header[2].eq_ignore_ascii_case(end);
-    header.len() > 2 && (names_the_relationship(&header[0]) || ENDS.iter().any(follow_it))
-}
-
-/// Whether a column is the relationship's own id, as `edge_id` is, and neither of its ends.
-fn names_the_relationship(column: &str) -> bool {
-    let column = column.to_ascii_lowercase();
-    let own = ["edge", "rel", "relation", "relationship", "link"];
-    let plain: String = column.chars().filter(char::is_ascii_alphanumeric).collect();
-    column == "_key" || own.iter().any(|name| plain == format!("{name}id"))
+    header.len() > 2 && (ends::names_the_relationship(&header[0]) || ends::named_pairs(header).contains(&[1, 2]))
 }
 
 fn end(

@@ -8,14 +8,17 @@ use std::collections::BTreeMap;
 use kotoba_proto::v1::CreateNode;
 use kotoba_proto::value::ValueType;
 
-use super::error::{LoadError, RowError, excerpt};
+use super::error::{LayoutError, LoadError, RowError, excerpt};
+use super::field::is_usual_null;
 use super::ids;
-use super::layout::EdgeLayout;
+use super::layout::{EdgeLayout, End};
 use super::plan::{Plan, Source};
 use super::table::Table;
 
 pub(super) const DEFAULT_LABEL: &str = "Node";
 const DEFAULT_KEY: &str = "id";
+/// The ids of a space are no longer examined after so many that are not integers.
+const MAX_STRING_IDS: usize = 100;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct MissingNodes {
@@ -23,6 +26,8 @@ pub(super) struct MissingNodes {
     pub sources: Vec<Source<EdgeLayout>>,
     /// This has an entry for each id space of those ends.
     pub templates: BTreeMap<String, Template>,
+    /// What a person should know about the types of the ids.
+    pub notes: Vec<String>,
 }
 
 /// How the missing nodes of one id space are created.
@@ -41,7 +46,7 @@ impl MissingNodes {
         label: Option<&str>,
         id_type: Option<&ValueType>,
     ) -> Result<Self, LoadError> {
-        let mut templates = BTreeMap::new();
+        let (mut templates, mut notes) = (BTreeMap::new(), Vec::new());
         for end in sources
             .iter()
             .flat_map(|source| [&source.layout.start, &source.layout.end])
@@ -59,7 +64,7 @@ impl MissingNodes {
                 (Some(label), _) => label.split(':').map(str::to_owned).collect(),
                 (None, Some(model)) if has_one_table && !model.layout.labels.is_empty() => model.layout.labels.clone(),
                 (None, _) if space.is_empty() => vec![DEFAULT_LABEL.to_owned()],
-                (None, _) => vec![space.to_owned()],
+                (None, _) => space.split(':').map(str::to_owned).collect(),
             };
             let id_column = model.and_then(|Source { table, layout }| {
                 let column = layout
@@ -77,7 +82,7 @@ impl MissingNodes {
                 }
                 (Some((_, column)), _) => column.value_type.clone(),
                 (None, Some(id_type)) => id_type.clone(),
-                (None, None) => type_of_ids(&sources, space)?,
+                (None, None) => type_of_ids(&sources, space, &mut notes)?,
             };
             let template = Template {
                 labels,
@@ -86,7 +91,11 @@ impl MissingNodes {
             };
             templates.insert(space.to_owned(), template);
         }
-        Ok(MissingNodes { sources, templates })
+        Ok(MissingNodes {
+            sources,
+            templates,
+            notes,
+        })
     }
 }
 
@@ -120,20 +129,46 @@ fn has_integers(plan: &Plan, first: &Table, column: usize) -> Result<bool, LoadE
 }
 
 /// Returns the type `int` if all ids of a space are integers, and otherwise `string`.
-fn type_of_ids(sources: &[Source<EdgeLayout>], space: &str) -> Result<ValueType, LoadError> {
+///
+/// Fails if the only other ids are words such as `NULL`, which would join all their rows in one node.
+fn type_of_ids(sources: &[Source<EdgeLayout>], space: &str, notes: &mut Vec<String>) -> Result<ValueType, LoadError> {
+    let (mut integer_count, mut string_count) = (0, 0);
+    let mut first_string = None;
     for Source { table, layout } in sources {
-        let mut are_integers = true;
         table.scan(|record| {
+            let id = |end: &End| end.id(record).filter(|id| !table.notation.is_missing(id));
             // The load reports a row that lacks an end.
-            if let (Some(start), Some(end)) = (layout.start.id(record), layout.end.id(record)) {
-                let ends = [(&layout.start.space, start), (&layout.end.space, end)];
-                are_integers = ends.iter().all(|(own, id)| *own != space || ids::number(id).is_some());
+            let (Some(start), Some(end)) = (id(&layout.start), id(&layout.end)) else {
+                return true;
+            };
+            let ends = [(&layout.start.space, start), (&layout.end.space, end)];
+            for (_, id) in ends.into_iter().filter(|(own, _)| *own == space) {
+                if ids::number(&id).is_some() {
+                    integer_count += 1;
+                    continue;
+                }
+                string_count += usize::from(!is_usual_null(&id));
+                first_string.get_or_insert((table, id));
             }
-            are_integers
+            string_count < MAX_STRING_IDS
         })?;
-        if !are_integers {
-            return Ok(ValueType::String);
-        }
     }
-    Ok(ValueType::Integer)
+    let Some((table, id)) = first_string else {
+        return Ok(ValueType::Integer);
+    };
+    if string_count == 0 && integer_count > 0 {
+        return Err(table.input.misunderstood(LayoutError::ambiguous(
+            format!("the ids are integers except for {id:?}"),
+            &format!("it stands for a missing value, add --null '{id}' --skip-bad-rows"),
+            "it names a node, add --id-type string",
+        )));
+    }
+    if integer_count > 0 && integer_count >= string_count {
+        notes.push(format!(
+            "{}: all ids are loaded as strings because of the id {:?}",
+            table.name(),
+            excerpt(&id)
+        ));
+    }
+    Ok(ValueType::String)
 }

@@ -28,6 +28,7 @@ mod limits;
 mod mapping;
 mod maps;
 mod missing_nodes;
+mod neptune;
 mod parquet;
 mod partition;
 mod pipeline;
@@ -78,7 +79,7 @@ use kotoba_terminal::{CliError, ClientArgs};
 
 const CONCURRENCY: u16 = 32;
 
-/// Load nodes and relationships from edge lists, from CSV, Parquet, JSON Lines or GraphML files, or from APOC's exports
+/// Load nodes and relationships from edge lists, from CSV, Parquet, JSON or GraphML files, or from APOC's exports
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The roles and types of plain columns, such as id,name and source,target,weight, are guessed; --preview shows them.
@@ -103,11 +104,11 @@ Examples:
   kotoba load --relationships likes.csv=LIKES --existing Person.personId
   kotoba load --mapping ldbc-mini.toml data/ -o json")]
 pub struct LoadArgs {
-    /// CSV, Parquet or JSON Lines file of nodes, or a GraphML file, with labels to add to those in the file; repeatable. Several files
+    /// CSV, Parquet or JSON file of nodes, or a graph in GraphML or node-link JSON, with labels to add to those in the file; repeatable. Several files
     /// can share the header of the first, as in header.csv,part-*.csv
     #[arg(long, value_name = "FILE[=LABEL[:LABEL]]")]
     nodes: Vec<String>,
-    /// CSV, Parquet or JSON Lines file of relationships, or a GraphML file, with the type for those that have none; repeatable
+    /// CSV, Parquet or JSON file of relationships, or a graph in GraphML or node-link JSON, with the type for those that have none; repeatable
     #[arg(long, value_name = "FILE[=TYPE]")]
     relationships: Vec<String>,
     /// File with the ids of two nodes and an optional weight in each line, with the type of these relationships, by
@@ -327,6 +328,7 @@ impl LoadArgs {
         };
         let (label, id_type) = (self.node_label.as_deref(), self.dialect.id_type.as_ref());
         plan.missing_nodes = MissingNodes::of(&plan, sources.clone(), label, id_type)?;
+        plan.notes.append(&mut plan.missing_nodes.notes);
         if let Some(problem) = self.option_without_effect(&plan) {
             return Err(CliError::Usage(problem.into()));
         }
@@ -355,6 +357,8 @@ impl LoadArgs {
     /// Returns the message about an option that applies to none of the files.
     fn option_without_effect(&self, plan: &Plan) -> Option<&'static str> {
         let creates_nodes = !plan.missing_nodes.sources.is_empty();
+        let has_text_option =
+            self.dialect.backslash_escapes || self.dialect.trim_strings || self.dialect.fill_short_rows;
         if self.create_missing_nodes && (!creates_nodes || !plan.edge_documents.is_empty()) {
             Some("--create-missing-nodes applies only to tables of relationships")
         } else if self.node_label.is_some() && !creates_nodes && !plan.used.node_label {
@@ -363,14 +367,15 @@ impl LoadArgs {
             Some("--id-column and --label-column apply only to tables of nodes without a column :ID")
         } else if self.roles.are_given_for_edges() && !plan.used.edge_roles {
             Some(
-                "--start-column, --end-column and --type-column apply only to tables of relationships without :START_ID",
+                "--start-column, --end-column, --type-column, --start-label and --end-label apply only to tables of \
+                 relationships without :START_ID",
             )
         } else if self.roles.guess_types && plan.tables().all(table::Table::has_typed_values) {
             Some("--guess-types applies only to CSV files and edge lists")
         } else if self.dialect.flatten && !plan.tables().any(table::Table::has_typed_values) {
-            Some("--flatten applies only to Parquet and to flat JSON Lines")
-        } else if self.dialect.backslash_escapes && plan.tables().all(table::Table::has_typed_values) {
-            Some("--backslash-escapes applies only to CSV files")
+            Some("--flatten applies only to Parquet and to tables of JSON")
+        } else if has_text_option && plan.tables().all(table::Table::has_typed_values) {
+            Some("--backslash-escapes, --trim-strings and --fill-short-rows apply only to CSV files")
         } else {
             None
         }

@@ -2,6 +2,7 @@
 
 mod arguments;
 mod draft;
+mod node_link;
 mod plain;
 
 use std::path::{Path, PathBuf};
@@ -10,7 +11,8 @@ use encoding_rs::Encoding;
 use kotoba_proto::value::ValueType;
 
 use self::arguments::{split_argument, unless_alone};
-use super::dialect::Dialect;
+use self::node_link::NodeLink;
+use super::dialect::{Dialect, Spaces};
 use super::document::{Document, Syntax, graphml};
 use super::error::{LayoutError, LoadError};
 use super::file_kind::{FileKind, recognise};
@@ -22,7 +24,7 @@ use super::missing_nodes::MissingNodes;
 use super::read_back::{AUTOMATION_FILE, SCHEMA_FILE};
 use super::rows::RowFilter;
 use super::table::{Header, Table};
-use super::{apoc_csv, files, header, survey};
+use super::{apoc_csv, edge_list, files, header, survey};
 
 const KEEPS_TYPES: &str = "`kotoba migrate` keeps all types of a running Neo4j";
 
@@ -104,14 +106,16 @@ impl Plan {
     pub(super) fn of_arguments(arguments: &Arguments) -> Result<Self, LoadError> {
         let Arguments { dialect, roles, .. } = arguments;
         let mut plan = Plan::default();
-        let (mut nodes, mut edges) = (Vec::new(), Vec::new());
+        let (mut nodes, mut edges, mut graphs) = (Vec::new(), Vec::new(), Vec::new());
         for argument in arguments.nodes {
             let (name, labels) = split_argument(argument);
             let labels: Vec<String> = labels
                 .map(|labels| labels.split(':').map(str::to_owned).collect())
                 .unwrap_or_default();
             let inputs = plan.named_inputs(name)?;
-            if !plan.add_graphml(&inputs, dialect, |options| options.labels.extend(labels.clone()))? {
+            if let Some(graph) = NodeLink::entry(&mut graphs, &inputs, dialect)? {
+                graph.labels.extend(labels);
+            } else if !plan.add_graphml(&inputs, dialect, |options| options.labels.extend(labels.clone()))? {
                 nodes.push((name, Table::of(inputs, None, dialect)?, labels));
             }
         }
@@ -119,14 +123,16 @@ impl Plan {
             let (name, edge_type) = split_argument(argument);
             let edge_type = edge_type.map(str::to_owned);
             let inputs = plan.named_inputs(name)?;
-            if !plan.add_graphml(&inputs, dialect, |options| options.edge_type.clone_from(&edge_type))? {
+            if let Some(graph) = NodeLink::entry(&mut graphs, &inputs, dialect)? {
+                graph.edge_type = edge_type;
+            } else if !plan.add_graphml(&inputs, dialect, |options| options.edge_type.clone_from(&edge_type))? {
                 edges.push((Table::of(inputs, None, dialect)?, edge_type, false));
             }
         }
         for argument in arguments.edge_lists {
             let (name, edge_type) = split_argument(argument);
             let inputs = plan.named_inputs(name)?;
-            let tables = Table::of_edge_list(inputs, dialect, roles, &mut plan.notes)?;
+            let tables = edge_list::tables(inputs, dialect, roles, &mut plan.notes)?;
             edges.push((tables, edge_type.map(str::to_owned), true));
         }
 
@@ -150,6 +156,9 @@ impl Plan {
             })?;
             plan.note_without_id(name);
         }
+        for graph in graphs {
+            plan.add_node_link(graph, arguments)?;
+        }
         for (tables, edge_type, is_edge_list) in edges {
             let before = plan.edges.len();
             if is_plain(&tables) {
@@ -167,12 +176,11 @@ impl Plan {
             Some(dir) if dir.is_dir() => plan.add_folder(dir, arguments)?,
             Some(file) => {
                 let input = plan.input(file)?;
-                if !plan.add_graphml(std::slice::from_ref(&input), dialect, |_| {})? {
-                    plan.add_file(input, arguments)?;
-                }
+                plan.add_file(input, arguments)?;
             }
             None => {}
         }
+        plan.refuse_nodes_of_neither_end()?;
         draft::refuse_unclear(&plan)?;
         if dialect.id_type != Some(ValueType::String) && plan.is_plain() && guess::whole_ids::apply(&mut plan)? {
             plan.note("ids such as 7.0 are read as integers, unless you add --id-type string".to_owned());
@@ -218,7 +226,8 @@ impl Plan {
     /// Adds a file of any format.
     fn add_file(&mut self, input: Input, arguments: &Arguments) -> Result<(), LoadError> {
         match recognise(&input, arguments.dialect.encoding)? {
-            FileKind::Csv | FileKind::Parquet | FileKind::JsonLines => self.add_tables(vec![input], arguments),
+            FileKind::Csv | FileKind::Parquet | FileKind::Json(_) => self.add_tables(vec![input], arguments),
+            FileKind::NodeLink => self.add_node_link(NodeLink::new(input), arguments),
             FileKind::ApocJson => self.add_document(input, Syntax::ApocJson, None, arguments.dialect),
             FileKind::Exported => self.add_document(input, Syntax::Exported, None, arguments.dialect),
             FileKind::GraphMl(_) => self.add_graphml(&[input], arguments.dialect, |_| {}).map(drop),
@@ -454,7 +463,11 @@ impl Plan {
                 self.note(format!("{name}: {note}"));
             }
         }
-        for table in tables {
+        let strings = layout.string_columns();
+        for mut table in tables {
+            if table.format.spaces == Spaces::KeptInStrings {
+                table.edits.untrimmed.clone_from(&strings);
+            }
             match layout.clone() {
                 Layout::Nodes(layout) => self.nodes.push(Source { table, layout }),
                 Layout::Edges(layout) => self.edges.push(Source { table, layout }),

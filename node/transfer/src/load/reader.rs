@@ -18,6 +18,7 @@ use tokio::sync::mpsc;
 use super::batch::{Batch, OpenBatches, Row};
 use super::document::{Document, Entity};
 use super::error::{BadRow, LayoutError, LoadError, Place, RowError};
+use super::field::is_usual_null;
 use super::ids::{Ids, Index, Ordinal};
 use super::layout::{EdgeLayout, End};
 use super::missing_nodes::MissingNodes;
@@ -127,19 +128,11 @@ impl Phase {
         index: &mut Index,
     ) -> Result<(), LoadError> {
         let (mut rows, mut record, file) = (table.rows(&Arc::default())?, StringRecord::new(), table.name());
-        loop {
-            let (line, ends) = match rows
-                .next(&mut record)
-                .map_err(|source| table.input.unreadable(source))?
-            {
-                Next::End => return Ok(()),
-                Next::Bad { line, problem } => (line, Err(problem.into())),
-                Next::Row { .. } if table.is_header(&record) => continue,
-                Next::Row { line } if table.is_decoded() && has_replacement(&record) => {
-                    (line, Err(RowError::NotEncoded))
-                }
-                Next::Row { line } => (line, ends_of(table, layout, &record, &rows)),
-            };
+        while let Some((line, row)) = next_row(table, &mut rows, &mut record)? {
+            if row == Err(RowError::Header) {
+                continue;
+            }
+            let ends = row.and_then(|()| ends_of(table, layout, &record, &rows));
             let place = || Place {
                 file: file.clone(),
                 line,
@@ -157,6 +150,11 @@ impl Phase {
                 if index.get(space, &id).is_some() {
                     continue;
                 }
+                if is_usual_null(&id) {
+                    let warning = "it becomes a node; if it stands for a missing value, use --null and --skip-bad-rows";
+                    self.remarks.add_about("id", &id, warning);
+                    self.warn(format_args!("{file}:{line}"))?;
+                }
                 let created = missing.templates[space].node(&id);
                 match created.and_then(|created| node(created, space, Some(&id), index)) {
                     Ok(parsed) => self.add(&parsed.row(), place())?,
@@ -164,6 +162,7 @@ impl Phase {
                 }
             }
         }
+        Ok(())
     }
 
     /// Reads all files of relationships. Without partitions, as in a dry run, their order does not matter.
@@ -262,23 +261,12 @@ impl Phase {
         if table.is_first {
             self.remarks = Remarks::default();
         }
-        loop {
-            let next = rows.next(&mut record);
-            let (line, parsed) = match next.map_err(|source| table.input.unreadable(source))? {
-                Next::End => break,
-                Next::Bad { line, problem } => (line, Err(problem.into())),
-                Next::Row { line } if table.is_header(&record) => {
-                    match is_first && !table.has_header {
-                        // Each part of a table that was written in parts may have its header.
-                        true => continue,
-                        false => (line, Err(RowError::Header)),
-                    }
-                }
-                Next::Row { line } if table.is_decoded() && has_replacement(&record) => {
-                    (line, Err(RowError::NotEncoded))
-                }
-                Next::Row { line } => (line, parse(&record, &mut rows, &mut self.remarks)),
-            };
+        while let Some((line, row)) = next_row(table, &mut rows, &mut record)? {
+            // Each part of a table that was written in parts may have its header.
+            if row == Err(RowError::Header) && is_first && !table.has_header {
+                continue;
+            }
+            let parsed = row.and_then(|()| parse(&record, &mut rows, &mut self.remarks));
             is_first = false;
             sums = (parsed.is_ok() && begins_like_sums(&record)).then_some(line);
             self.position = begin + read.load(Ordering::Relaxed);
@@ -355,6 +343,24 @@ impl Phase {
     fn send(&self, item: Item) -> Result<(), LoadError> {
         self.queue.blocking_send(item).map_err(|_| LoadError::Interrupted)
     }
+}
+
+/// The line of a row, with the reason why its text cannot be loaded.
+type ReadRow = (u64, Result<(), RowError>);
+
+/// Reads the next row of a table into the record.
+fn next_row(table: &Table, rows: &mut FileRows, record: &mut StringRecord) -> Result<Option<ReadRow>, LoadError> {
+    Ok(
+        match rows.next(record).map_err(|source| table.input.unreadable(source))? {
+            Next::End => None,
+            Next::Bad { line, problem } => Some((line, Err(problem.into()))),
+            Next::Row { line } if table.is_header(record) => Some((line, Err(RowError::Header))),
+            Next::Row { line } if table.is_decoded() && has_replacement(record) => {
+                Some((line, Err(RowError::NotEncoded)))
+            }
+            Next::Row { line } => Some((line, Ok(()))),
+        },
+    )
 }
 
 /// Returns the ids of both ends, if the row can be loaded.

@@ -1,6 +1,6 @@
-//! Tables in which each line names its own values: flat JSON Lines, and the edge lists of NetworkX.
+//! Tables in which each record names its own values: the objects of JSON, and the edge lists of NetworkX.
 //!
-//! The columns are the keys of all lines, so the whole file is read once to find them.
+//! The columns are the keys of all records, so the whole file is read once to find them.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -16,7 +16,10 @@ use serde::Deserializer;
 use serde::de::{MapAccess, Visitor};
 use serde_json::Value as Json;
 
-use super::edge_list::{self, ENDS};
+use super::document::json_values::JsonValues;
+use super::document::lines::Lines;
+use super::edge_list::ENDS;
+use super::edge_list::lines::{is_comment, read_line};
 use super::error::RowError;
 use super::field::warning::has_large_integer;
 use super::parquet::parts::ColumnUse;
@@ -28,23 +31,44 @@ const MAX_KEYS: usize = 65_536;
 /// The keys and values of a line, in their written order.
 type Entries = Vec<(String, Json)>;
 
-/// How a line is written.
+/// How the records of a file are written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RecordSyntax {
-    Json,
+    JsonLines,
+    JsonArray,
+    /// The list `nodes` of node-link JSON. If the nodes are numbered, one without the key `id` has its position as its id.
+    Nodes {
+        are_numbered: bool,
+    },
+    /// The list `links` or `edges` of node-link JSON.
+    Links,
     /// Two ids are followed by a dictionary of Python.
     NetworkX,
 }
 
+impl RecordSyntax {
+    /// Returns the columns that come before the keys of the records.
+    pub(super) fn first_columns(self) -> &'static [&'static str] {
+        if self == RecordSyntax::NetworkX { &ENDS } else { &[] }
+    }
+}
+
+/// The text of the records.
+enum Text {
+    /// This has the last line too.
+    Lines(BufReader<Box<dyn Read + Send>>, Vec<u8>),
+    Objects(JsonValues),
+}
+
 pub(super) struct RecordRows {
-    text: BufReader<Box<dyn Read + Send>>,
+    text: Text,
     syntax: RecordSyntax,
     positions: BTreeMap<String, usize>,
     /// How the load uses columns, by their positions.
     pub uses: BTreeMap<usize, ColumnUse>,
     /// The values of the last columns, which come from the names of the file's folders.
     pub partition: Vec<Value>,
-    line: Vec<u8>,
+    /// The number of the last line, or of the last object in a list.
     number: u64,
     /// The cells of the last row.
     pub cells: Vec<Cell>,
@@ -53,18 +77,23 @@ pub(super) struct RecordRows {
 }
 
 impl RecordRows {
-    pub(super) fn new(text: Box<dyn Read + Send>, syntax: RecordSyntax, header: &Header) -> Self {
-        RecordRows {
-            text: BufReader::new(text),
+    pub(super) fn new(text: Box<dyn Read + Send>, syntax: RecordSyntax, header: &Header) -> io::Result<Self> {
+        let text = match syntax {
+            RecordSyntax::JsonLines | RecordSyntax::NetworkX => Text::Lines(BufReader::new(text), Vec::new()),
+            RecordSyntax::JsonArray => Text::Objects(JsonValues::new(Lines::new(text)?, 1, &[])),
+            RecordSyntax::Nodes { .. } => Text::Objects(JsonValues::new(Lines::new(text)?, 2, &["nodes"])),
+            RecordSyntax::Links => Text::Objects(JsonValues::new(Lines::new(text)?, 2, &["links", "edges"])),
+        };
+        Ok(RecordRows {
+            text,
             syntax,
             positions: header.iter().map(str::to_owned).zip(0..).collect(),
             uses: BTreeMap::new(),
             partition: Vec::new(),
-            line: Vec::new(),
             number: 0,
             cells: Vec::new(),
             problem: None,
-        }
+        })
     }
 
     /// Reads all lines, and returns the header with their new keys added.
@@ -106,7 +135,7 @@ impl RecordRows {
                         .map_err(|problem| self.problem = Some(RowError::Entity(problem)))
                         .ok()
                 }
-                Some(ColumnUse::Number) | None => plain_text(value),
+                Some(ColumnUse::Number | ColumnUse::Id) | None => plain_text(value),
             };
             record.push_field(&text.unwrap_or_default());
         }
@@ -114,17 +143,35 @@ impl RecordRows {
     }
 
     fn next_entries(&mut self) -> io::Result<Option<Result<Entries, String>>> {
-        while edge_list::read_line(&mut self.text, &mut self.line)? {
-            self.number += 1;
-            let line = self.line.trim_ascii();
-            match self.syntax {
-                _ if line.is_empty() => {}
-                RecordSyntax::Json => return Ok(Some(json_entries(line))),
-                RecordSyntax::NetworkX if edge_list::is_comment(line) => {}
-                RecordSyntax::NetworkX => return Ok(Some(networkx_entries(line))),
+        match &mut self.text {
+            Text::Lines(text, line) => {
+                let is_networkx = self.syntax == RecordSyntax::NetworkX;
+                while read_line(text, line)? {
+                    self.number += 1;
+                    match line.trim_ascii() {
+                        [] => {}
+                        line if !is_networkx => return Ok(Some(json_entries(line))),
+                        line if is_comment(line) => {}
+                        line => return Ok(Some(networkx_entries(line))),
+                    }
+                }
+                Ok(None)
+            }
+            Text::Objects(values) => {
+                if values.next()?.is_none() {
+                    return Ok(None);
+                }
+                let mut entries = json_entries(&values.object);
+                if self.syntax == (RecordSyntax::Nodes { are_numbered: true })
+                    && let Ok(entries) = &mut entries
+                    && !entries.iter().any(|(key, _)| key == "id")
+                {
+                    entries.push(("id".to_owned(), self.number.into()));
+                }
+                self.number += 1;
+                Ok(Some(entries))
             }
         }
-        Ok(None)
     }
 }
 

@@ -8,22 +8,30 @@ use kotoba_proto::v1::Value;
 use kotoba_proto::v1::value::Kind;
 use kotoba_proto::value::{Properties, ValueType, to_json};
 
-use super::edits::Edits;
+use super::dialect::Spaces;
+use super::edits::has_spaces;
 use super::error::RowError;
 use super::field::{Notation, warning};
 use super::layout::{Column, LabelColumn, Shared};
 use super::parquet::{Cell, ParquetRows};
 use super::records::RecordRows;
 use super::remarks::Remarks;
+use super::table::Table;
 
 pub(super) type TextRows = Rows<Box<dyn Read + Send>>;
 
-pub(super) enum FileRows {
-    Text(TextRows, Option<RowFilter>, Edits),
-    /// A row that has both ends is filled with empty fields up to the width of the file.
-    EdgeList(TextRows, Edits),
+pub(super) enum FileRows<'a> {
+    Text(TextFile<'a>),
     Parquet(Box<ParquetRows>),
     Records(Box<RecordRows>),
+}
+
+/// The rows of a CSV file or an edge list.
+pub(super) struct TextFile<'a> {
+    pub table: &'a Table,
+    pub rows: TextRows,
+    /// The number of the table's fields that the file has in the last row.
+    pub field_count: usize,
 }
 
 /// Selects the nodes or the relationships of a table that has both, by whether a column is empty.
@@ -42,35 +50,63 @@ impl RowFilter {
     }
 }
 
-impl FileRows {
+impl TextFile<'_> {
+    fn next(&mut self, record: &mut StringRecord) -> io::Result<Next> {
+        let Table { edits, filter, .. } = self.table;
+        loop {
+            let next = self.rows.next(record)?;
+            let is_selected = match next {
+                Next::Row { .. } => {
+                    self.field_count = record.len().min(self.table.stored_width());
+                    let keeps_spaces = self.table.format.spaces == Spaces::Kept;
+                    let has_text = keeps_spaces || edits.trim(record, |index| self.rows.was_quoted(index));
+                    edits.apply(record, self.table.stored_width());
+                    let is_empty = |column| record.get(column).unwrap_or_default().is_empty();
+                    has_text && filter.is_none_or(|filter| is_empty(filter.column) == filter.is_empty)
+                }
+                // A bad line is reported once.
+                Next::Bad { .. } => filter.is_none_or(|filter| filter.is_empty),
+                Next::End => true,
+            };
+            if is_selected {
+                return Ok(next);
+            }
+        }
+    }
+
+    fn was_quoted(&self, index: usize) -> bool {
+        index < self.field_count && self.rows.was_quoted(index)
+    }
+
+    /// Returns whether `""` is an empty value in a column of the last row.
+    ///
+    /// A writer that quotes every field, as PowerShell and APOC do, writes a missing value in the same way.
+    fn has_empty_value(&self, column: &Column) -> bool {
+        let is_string = column.value_type == ValueType::String && !self.table.notation.has_empty_null();
+        let is_row_quoted = || (0..self.field_count).all(|index| self.was_quoted(index));
+        let quotes_all = || self.table.filter.is_some() || self.table.may_quote_all && is_row_quoted();
+        self.was_quoted(column.index) && (column.defaults.is_verbatim || is_string && !quotes_all())
+    }
+
+    /// Returns a warning about the quotes or the spaces of a string in the last row.
+    fn warning(&self, column: &Column, text: &str) -> Option<&'static str> {
+        if !self.was_quoted(column.index) {
+            let is_unasked = self.table.format.spaces == Spaces::KeptInStrings && has_spaces(text);
+            return is_unasked.then_some("the spaces around strings are kept unless you add --trim-strings");
+        }
+        let is_as_meant = text.is_empty() && (self.has_empty_value(column) || self.table.notation.has_empty_null());
+        // The plan has a note about the empty strings of APOC.
+        let is_of_apoc = self.table.filter.is_some();
+        warning::about_quoted(text).filter(|_| !is_as_meant && !is_of_apoc)
+    }
+}
+
+impl FileRows<'_> {
     pub(super) fn next(&mut self, record: &mut StringRecord) -> io::Result<Next> {
         match self {
+            FileRows::Text(rows) => rows.next(record),
             FileRows::Parquet(rows) => rows.next(record),
             FileRows::Records(rows) => rows.next(record),
-            FileRows::EdgeList(rows, edits) => {
-                let next = rows.next(record)?;
-                while (2..edits.stored_width).contains(&record.len()) {
-                    record.push_field("");
-                }
-                edits.apply(record);
-                Ok(next)
-            }
-            FileRows::Text(rows, filter, edits) => loop {
-                let next = rows.next(record)?;
-                edits.apply(record);
-                let Some(filter) = filter.as_ref() else {
-                    return Ok(next);
-                };
-                let is_selected = match next {
-                    Next::Row { .. } => record.get(filter.column).unwrap_or_default().is_empty() == filter.is_empty,
-                    // A bad line is reported once.
-                    Next::Bad { .. } => filter.is_empty,
-                    Next::End => true,
-                };
-                if is_selected {
-                    return Ok(next);
-                }
-            },
         }
     }
 
@@ -79,7 +115,7 @@ impl FileRows {
         match self {
             FileRows::Parquet(rows) => &rows.cells,
             FileRows::Records(rows) => &rows.cells,
-            FileRows::Text(..) | FileRows::EdgeList(..) => &[],
+            FileRows::Text(_) => &[],
         }
     }
 
@@ -91,7 +127,8 @@ impl FileRows {
             return Err(problem.clone());
         }
         for &index in columns {
-            let value = self.cells().get(index).and_then(|cell| cell.as_ref().ok());
+            let value = self.cells().get(index).map(Result::as_ref).transpose();
+            let value = value.map_err(|problem| RowError::Entity(format!("column {}: {problem}", index + 1)))?;
             let is_lost = match value.and_then(|value| value.kind.as_ref()) {
                 None | Some(Kind::Null(_) | Kind::String(_)) => false,
                 Some(Kind::Float(float)) if float.is_nan() => false,
@@ -104,16 +141,10 @@ impl FileRows {
         Ok(())
     }
 
-    /// Returns whether a field of the last row had quotes in a text file.
-    pub(super) fn was_quoted(&self, index: usize) -> bool {
-        matches!(self, FileRows::Text(text, _, edits) if index < edits.stored_width && text.was_quoted(index))
-    }
-
     /// Warns of the properties of the last row that may not be loaded as their writer meant them.
     pub(super) fn remark_on(&self, shared: &Shared, record: &StringRecord, notation: &Notation, remarks: &mut Remarks) {
-        // APOC quotes every field, and the plan has a note about its empty strings.
-        let is_of_apoc = matches!(self, FileRows::Text(_, Some(_), _));
-        if let FileRows::Text(_, Some(filter), _) = self
+        if let FileRows::Text(file) = self
+            && let Some(filter) = file.table.filter
             && filter.has_values_of_other_kind(record)
         {
             remarks.add("a node has values after the column _start, or a relationship before it; these are left out");
@@ -123,9 +154,9 @@ impl FileRows {
             let is_string = column.value_type == ValueType::String && !column.defaults.is_verbatim;
             let warning = notation
                 .warning(&column.value_type, &column.defaults, text)
-                .or_else(|| {
-                    let is_quoted_string = is_string && !is_of_apoc && self.was_quoted(column.index);
-                    is_quoted_string.then(|| warning::about_quoted(text)).flatten()
+                .or_else(|| match self {
+                    FileRows::Text(file) if is_string => file.warning(column, text),
+                    FileRows::Text(_) | FileRows::Parquet(_) | FileRows::Records(_) => None,
                 });
             if let Some(warning) = warning {
                 remarks.add_about("column", &column.key, warning);
@@ -142,7 +173,7 @@ impl FileRows {
         remarks: &mut Remarks,
     ) {
         let has_other_form = |column: &LabelColumn| column.in_other_form(&record[column.index], separator).is_some();
-        if matches!(self, FileRows::Text(..)) && columns.iter().any(has_other_form) {
+        if matches!(self, FileRows::Text(_)) && columns.iter().any(has_other_form) {
             remarks.add("a field of labels that begins with a colon, or is in brackets, is read as a list of labels");
         }
     }
@@ -159,22 +190,19 @@ impl FileRows {
         }
         for column in &shared.properties {
             let text = &record[column.index];
-            let is_empty_value = column.defaults.is_verbatim && text.is_empty() && self.was_quoted(column.index);
+            let typed = |cells: &mut [Cell]| {
+                let cell = std::mem::replace(&mut cells[column.index], Ok(Value::null()));
+                cell.and_then(|value| typed_value(column, text, value))
+            };
             let value = match self {
-                FileRows::Text(..) if is_empty_value => {
+                FileRows::Text(file) if text.is_empty() && file.has_empty_value(column) => {
                     let empty =
                         Notation::default().read(&column.value_type, &column.defaults, "", shared.array_delimiter);
                     empty.map(Some)
                 }
-                FileRows::Text(..) | FileRows::EdgeList(..) => continue,
-                FileRows::Records(rows) => {
-                    let cell = std::mem::replace(&mut rows.cells[column.index], Ok(Value::null()));
-                    cell.and_then(|value| typed_value(column, text, value))
-                }
-                FileRows::Parquet(rows) => {
-                    let cell = std::mem::replace(&mut rows.cells[column.index], Ok(Value::null()));
-                    cell.and_then(|value| typed_value(column, text, value))
-                }
+                FileRows::Text(_) => continue,
+                FileRows::Records(rows) => typed(&mut rows.cells),
+                FileRows::Parquet(rows) => typed(&mut rows.cells),
             };
             let value = value.map_err(|problem| RowError::Value {
                 column: column.key.clone(),

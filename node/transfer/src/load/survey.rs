@@ -3,19 +3,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use csv::StringRecord;
-use kotoba_import::rows::Next;
 use kotoba_proto::value::ValueType;
 
-use super::dialect::Quote;
+use super::dialect::Spaces;
 use super::document::apoc_json;
 use super::error::LoadError;
 use super::field::brackets::{self, Words};
 use super::field::{Decimal, Notation};
 use super::layout::{Column, Layout};
 use super::parquet::parts::{ColumnUse, Columns};
-use super::rows::FileRows;
 use super::table::Table;
+use super::{ids, neptune};
 
 const SAMPLED_ROWS: usize = 10_000;
 /// The first file may hold only the header.
@@ -26,29 +24,41 @@ pub(super) fn complete(tables: &mut [Table], layout: &mut Layout) -> Result<Vec<
     let mut notes = Vec::new();
     if let Some((_, columns)) = &tables[0].parquet {
         notes = apply_metadata(&tables[0], columns, layout);
-        let uses = Arc::new(uses_of(layout));
-        for (part, _) in tables.iter_mut().filter_map(|table| table.parquet.as_mut()) {
-            part.uses = uses.clone();
-        }
     }
-    for (_, uses) in tables.iter_mut().filter_map(|table| table.records.as_mut()) {
-        *uses = uses_of(layout);
-    }
+    let mut uses = uses_of(layout);
+    let id_columns = layout.id_columns();
+    let id_uses = id_columns.iter().map(|index| (*index, ColumnUse::Id));
+    set_uses(tables, uses.clone().into_iter().chain(id_uses).collect());
+    neptune::widen_dates(tables, layout.properties_mut())?;
+
     let mut notation = tables[0].notation.clone();
     let mut forms = vec![Forms::default(); layout.shared().properties.len()];
-    let mut padded = BTreeSet::new();
     for table in tables.iter().take(SAMPLED_FILES) {
-        sample(table, |record, _| {
+        let mut count = 0;
+        table.scan(|record| {
             for (column, forms) in layout.shared().properties.iter().zip(&mut forms) {
                 let text = record.get(column.index).unwrap_or_default();
                 notation.learn(&column.value_type, text);
                 if !notation.is_missing(text) {
                     forms.count(column, text);
+                    // The ids of nodes stay integers unless one of them is too large.
+                    if id_columns.contains(&column.index) && ids::number(text).is_none() {
+                        uses.insert(column.index, ColumnUse::Id);
+                    }
                 }
             }
+            count += 1;
+            count < SAMPLED_ROWS
         })?;
-        padded.extend(padded_strings(table, &layout.shared().properties)?);
     }
+    let is_stored = |index: &usize| layout.shared().properties.iter().any(|column| column.index == *index);
+    uses.extend(
+        id_columns
+            .iter()
+            .filter(|index| !is_stored(index))
+            .map(|index| (*index, ColumnUse::Id)),
+    );
+    set_uses(tables, uses);
 
     let mut json_lists = BTreeSet::new();
     for (column, forms) in layout.properties_mut().iter_mut().zip(forms) {
@@ -63,12 +73,6 @@ pub(super) fn complete(tables: &mut [Table], layout: &mut Layout) -> Result<Vec<
         notes.push(format!(
             "these properties hold lists or points as JSON, and are loaded as strings unless you add --json-lists: {}",
             Vec::from_iter(json_lists).join(", ")
-        ));
-    }
-    if !padded.is_empty() {
-        notes.push(format!(
-            "the spaces around these unquoted strings are removed unless you add --keep-spaces: {}",
-            Vec::from_iter(padded).join(", ")
         ));
     }
     notes.extend(recognised(&tables[0], &notation));
@@ -102,43 +106,17 @@ impl Forms {
     }
 }
 
-fn sample(table: &Table, mut look: impl FnMut(&StringRecord, &FileRows)) -> Result<(), LoadError> {
-    let mut rows = table.rows(&Arc::default())?;
-    let mut record = StringRecord::new();
-    for _ in 0..SAMPLED_ROWS {
-        // The load itself reports what is wrong with a row.
-        let Ok(Next::Row { .. }) = rows.next(&mut record) else {
-            break;
-        };
-        if !table.is_header(&record) {
-            look(&record, &rows);
+/// Tells the readers of typed values how the load uses the columns.
+fn set_uses(tables: &mut [Table], uses: BTreeMap<usize, ColumnUse>) {
+    let uses = Arc::new(uses);
+    for table in tables {
+        if let Some((part, _)) = &mut table.parquet {
+            part.uses = uses.clone();
+        }
+        if let Some((_, own)) = &mut table.records {
+            own.clone_from(&uses);
         }
     }
-    Ok(())
-}
-
-/// Returns the keys of the strings that lose spaces in the first rows.
-fn padded_strings(table: &Table, columns: &[Column]) -> Result<BTreeSet<String>, LoadError> {
-    let mut padded = BTreeSet::new();
-    let keeps_spaces = table.format.keeps_spaces || table.format.has_backslash_escapes;
-    if table.has_typed_values() || keeps_spaces || table.format.quote == Quote::None {
-        return Ok(padded);
-    }
-    let mut exact = table.clone();
-    exact.format.keeps_spaces = true;
-    let is_text = |column: &&Column| match &column.value_type {
-        ValueType::List(element) => **element == ValueType::String,
-        scalar => *scalar == ValueType::String,
-    };
-    sample(&exact, |record, rows| {
-        for column in columns.iter().filter(is_text) {
-            let text = record.get(column.index).unwrap_or_default();
-            if text.trim_matches([' ', '\t']) != text && !rows.was_quoted(column.index) {
-                padded.insert(column.key.clone());
-            }
-        }
-    })?;
-    Ok(padded)
 }
 
 /// Leaves the row numbers of pandas out of a layout. Returns the notes about the columns that are loaded.
@@ -189,8 +167,10 @@ fn recognised(table: &Table, notation: &Notation) -> impl Iterator<Item = String
     let (said, header_line) = (&table.notation, u32::from(table.skipped_lines) + 1);
     let has_commas = said.decimal.is_none() && notation.decimal == Some(Decimal::Comma);
     let date_format = notation.date_format.as_ref().filter(|_| said.date_format.is_none());
+    let is_padded = table.format.spaces == Spaces::Padding;
     let notes = [
         (header_line > 1).then(|| format!("the lines above line {header_line} are skipped")),
+        is_padded.then(|| "the spaces around fields are removed unless you add --keep-spaces".to_owned()),
         has_commas.then(|| "numbers are read with decimal commas".to_owned()),
         date_format.map(|format| format!("dates are read as {format}")),
     ];

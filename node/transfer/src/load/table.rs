@@ -7,24 +7,27 @@ use std::sync::atomic::AtomicU64;
 use csv::StringRecord;
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 
-use super::dialect::{Dialect, Format, Quote, lines_above_header};
-use super::edge_list::{self, AsCsv, Outline, Separation};
+use super::dialect::{Dialect, Format, Spaces, lines_above_header, named_delimiter};
+use super::edge_list::lines::{AsCsv, Separation};
 use super::edits::Edits;
-use super::error::{LayoutError, LoadError, RowError};
+use super::error::{LayoutError, LoadError};
 use super::field::Notation;
 use super::file_kind::{FileKind, recognise};
-use super::guess::roles::Roles;
 use super::header;
 use super::input::Input;
 use super::parquet::ParquetRows;
 use super::parquet::parts::{self, ColumnUse, Columns, Part};
 use super::partition::{self, Partition};
 use super::records::{RecordRows, RecordSyntax};
-use super::rows::{FileRows, RowFilter, TextRows};
+use super::rows::{FileRows, RowFilter, TextFile, TextRows};
 use kotoba_import::rows::{Next, Rows};
 use kotoba_proto::v1::Value;
 use kotoba_proto::v1::value::Kind;
 use kotoba_proto::value::ValueType;
+
+/// The guesses about the roles of columns look at no more rows than these, and at no more bytes.
+const FIRST_ROWS: usize = 1_000;
+const FIRST_ROWS_BYTES: usize = 1 << 20;
 
 /// The names of the columns.
 pub(super) type Header = StringRecord;
@@ -46,15 +49,16 @@ pub(super) struct Table {
     pub edge_list: Option<Separation>,
     /// This is set for a file whose lines name their own values, with the use that the load makes of its columns.
     pub records: Option<(RecordSyntax, BTreeMap<usize, ColumnUse>)>,
-    /// The values of the last columns of a text file, which come from the names of its folders.
-    pub partition: Vec<Value>,
-    /// The columns of a text file in which `7.0` is the id `7`.
-    pub whole_ids: Vec<usize>,
+    /// The default labels of the start and end nodes, if the file says that they are of two kinds.
+    pub end_labels: Option<[&'static str; 2]>,
+    pub edits: Edits,
+    /// False if the header shows that the writer quotes only some fields.
+    pub may_quote_all: bool,
     /// True if each entry of a map becomes a property.
     pub flattens: bool,
     /// True for the first of the files that share a header.
     pub is_first: bool,
-    encoding: Option<&'static Encoding>,
+    pub encoding: Option<&'static Encoding>,
 }
 
 impl Table {
@@ -66,10 +70,15 @@ impl Table {
         match recognise(first, dialect.encoding)? {
             FileKind::Csv => {}
             FileKind::Parquet => return Self::of_parquet(inputs, header, dialect),
-            FileKind::JsonLines if header.is_some() => {
-                return Err(first.misunderstood(LayoutError::NotCsv("JSON Lines")));
+            FileKind::Json(_) if header.is_some() => return Err(first.misunderstood(LayoutError::NotCsv("JSON"))),
+            FileKind::Json(syntax) => {
+                let tables = Self::of_records(inputs.clone(), syntax, dialect)?;
+                if tables[0].header.is_empty() {
+                    return Err(first.misunderstood(LayoutError::OtherJson));
+                }
+                return Ok(tables);
             }
-            FileKind::JsonLines => return Self::of_records(inputs, RecordSyntax::Json, dialect),
+            FileKind::NodeLink => return Err(first.misunderstood(LayoutError::WholeGraph("node-link JSON"))),
             FileKind::Exported => return Err(first.misunderstood(LayoutError::PartOfExport)),
             FileKind::ApocJson => {
                 return Err(first.misunderstood(LayoutError::WholeGraph("APOC's JSON")));
@@ -80,130 +89,68 @@ impl Table {
         }
         let (mut rows, mut format, skipped_lines) = open(first, dialect)?;
         let has_header = header.is_none();
-        let header = Arc::new(match header {
-            Some(header) => header,
+        let (header, is_quoted) = match header {
+            Some(header) => (header, true),
             None => read_header(first, &mut rows)?,
-        });
+        };
         for input in &inputs[1..] {
             if matches!(recognise(input, dialect.encoding), Ok(FileKind::Parquet)) {
                 return Err(input.misunderstood(LayoutError::HeaderForParquet));
             }
             // A folder may hold different tables, whose headers would be loaded as rows.
-            if has_header && first.is_part && read_header(input, &mut open(input, dialect)?.0)? != *header {
+            if has_header && first.is_part && read_header(input, &mut open(input, dialect)?.0)?.0 != header {
                 return Err(input.misunderstood(LayoutError::OtherHeader(first.path.display().to_string())));
             }
         }
         let named_delimiter = header::array_delimiter(&header).map_err(|problem| first.misunderstood(problem))?;
-        format.keeps_spaces = dialect.keep_spaces && format.quote != Quote::None;
         format.array_delimiter = named_delimiter.unwrap_or(format.array_delimiter);
-        let notation = Notation {
-            // Spreadsheets divide columns by semicolons where the comma is taken.
-            may_group_by_points: dialect.delimiter.is_none() && format.delimiter == b';',
-            ..notation_of(dialect)
+        let is_gremlin = header::is_gremlin(&header);
+        format.spaces = match format.spaces {
+            Spaces::KeptInStrings | Spaces::Padding if is_gremlin => Spaces::Removed,
+            // The spaces in a first row of values may be part of its strings.
+            Spaces::Padding if !has_header => Spaces::KeptInStrings,
+            spaces => spaces,
         };
-        let table = |(at, input)| Table {
-            input,
+        let mut table = Table {
             format,
-            header: header.clone(),
-            has_header: has_header && at == 0,
-            skipped_lines: if at == 0 { skipped_lines } else { 0 },
-            notation: notation.clone(),
-            filter: None,
-            parquet: None,
-            edge_list: None,
-            records: None,
-            partition: Vec::new(),
-            whole_ids: Vec::new(),
-            flattens: false,
-            is_first: at == 0,
-            encoding: dialect.encoding,
+            header: Arc::new(header),
+            has_header,
+            skipped_lines,
+            may_quote_all: is_quoted && !is_gremlin,
+            ..Self::new(first.clone(), dialect)
         };
-        Ok(with_partitions(inputs.into_iter().enumerate().map(table).collect()))
-    }
-
-    /// Describes the files of an edge list, which are all written like the first. Adds what a person should know to `notes`.
-    pub(super) fn of_edge_list(
-        inputs: Vec<Input>,
-        dialect: &Dialect,
-        roles: &Roles,
-        notes: &mut Vec<String>,
-    ) -> Result<Vec<Self>, LoadError> {
-        let Some(input) = inputs.first() else {
-            return Ok(Vec::new());
-        };
-        if recognise(input, dialect.encoding)? != FileKind::Csv {
-            return Self::of(inputs, None, dialect);
-        }
-        let outline = Outline::of(input, dialect)?;
-        let name = input.path.display().to_string();
-        let about_comments = outline.notes.iter().map(|note| format!("{name}: {note}"));
-        if outline.has_dictionaries {
-            notes.extend(about_comments);
-            return Self::of_records(inputs, RecordSyntax::NetworkX, dialect);
-        }
-        let mut first = Table {
-            format: outline.format,
-            skipped_lines: outline.skipped_lines,
-            edge_list: Some(outline.separation),
-            ..Self::without_header(input.clone(), dialect)
-        };
-        let mut rows = Vec::new();
-        first.scan(|record| {
-            rows.push(record.clone());
-            rows.len() < 2
-        })?;
-        rows.resize(2, Header::new());
-        first.has_header = edge_list::is_header(&rows[0], &rows[1], roles);
-        // A table that begins with its header has no comments, so its ids may be hashtags.
-        if first.has_header && !outline.begins_with_comment && outline.separation != Separation::Blanks {
-            let mut tables = Self::of(inputs, None, dialect)?;
-            for table in &mut tables {
-                table.edge_list = Some(Separation::Table);
-            }
-            return Ok(tables);
-        }
-        notes.extend(about_comments);
-        if first.has_header {
-            first.header = Arc::new(join_options(&rows[0]));
-        } else {
-            first.header = Arc::new(edge_list::column_names(&rows[0]));
-            if !rows[0].is_empty() && !rows[0].iter().any(edge_list::are_numbers) {
-                notes.push(format!(
-                    "{name}: the first row is loaded as a relationship; if it is a header, name its columns with \
-                     --start-column and --end-column"
-                ));
-            }
-        }
-        Ok(first.for_each_of(inputs))
+        // Spreadsheets divide columns by semicolons where the comma is taken.
+        table.notation.may_group_by_points = dialect.delimiter.is_none() && format.delimiter == b';';
+        Ok(with_partitions(table.for_each_of(inputs)))
     }
 
     /// Describes files whose lines name their own values. Their header has the keys of all lines.
-    fn of_records(inputs: Vec<Input>, syntax: RecordSyntax, dialect: &Dialect) -> Result<Vec<Self>, LoadError> {
-        let has_delimiter = dialect.delimiter.is_some() && syntax == RecordSyntax::Json;
+    pub(super) fn of_records(
+        inputs: Vec<Input>,
+        syntax: RecordSyntax,
+        dialect: &Dialect,
+    ) -> Result<Vec<Self>, LoadError> {
+        let has_delimiter = dialect.delimiter.is_some() && syntax != RecordSyntax::NetworkX;
         if has_delimiter || dialect.quote.is_some() || dialect.skip_lines.is_some() {
-            return Err(inputs[0].misunderstood(LayoutError::NotCsv("one with a record in each line")));
+            return Err(inputs[0].misunderstood(LayoutError::NotCsv("one whose records name their values")));
         }
-        let mut header = match syntax {
-            RecordSyntax::Json => Header::new(),
-            RecordSyntax::NetworkX => Header::from(edge_list::ENDS.as_slice()),
-        };
+        let mut header = Header::from(syntax.first_columns());
         for input in &inputs {
             let rows = RecordRows::new(input.text(dialect.encoding, &Arc::default())?, syntax, &header);
-            header = rows.extend_header(header).map_err(|source| input.unreadable(source))?;
-        }
-        if header.is_empty() {
-            return Err(inputs[0].misunderstood(LayoutError::OtherJson));
+            let extended = rows.and_then(|rows| rows.extend_header(header));
+            header = extended.map_err(|source| input.unreadable(source))?;
         }
         let first = Table {
             header: Arc::new(header),
             records: Some((syntax, BTreeMap::new())),
             flattens: dialect.flatten,
-            ..Self::without_header(inputs[0].clone(), dialect)
+            ..Self::new(inputs[0].clone(), dialect)
         };
         Ok(with_partitions(first.for_each_of(inputs)))
     }
 
-    fn without_header(input: Input, dialect: &Dialect) -> Self {
+    /// Describes a file without a header, as far as the options do.
+    pub(super) fn new(input: Input, dialect: &Dialect) -> Self {
         Table {
             input,
             format: Format {
@@ -213,13 +160,23 @@ impl Table {
             header: Arc::default(),
             has_header: false,
             skipped_lines: 0,
-            notation: notation_of(dialect),
+            notation: Notation {
+                decimal: dialect.decimal,
+                may_group_by_points: false,
+                date_format: dialect.date_format.clone(),
+                nulls: dialect.nulls.clone(),
+                has_json_lists: dialect.json_lists,
+            },
             filter: None,
             parquet: None,
             edge_list: None,
             records: None,
-            partition: Vec::new(),
-            whole_ids: Vec::new(),
+            end_labels: None,
+            edits: Edits {
+                fills_rows: dialect.fill_short_rows,
+                ..Edits::default()
+            },
+            may_quote_all: true,
             flattens: false,
             is_first: true,
             encoding: dialect.encoding,
@@ -227,7 +184,7 @@ impl Table {
     }
 
     /// Returns a table for each file. This table is that of the first.
-    fn for_each_of(self, inputs: Vec<Input>) -> Vec<Self> {
+    pub(super) fn for_each_of(self, inputs: Vec<Input>) -> Vec<Self> {
         let later = |input| Table {
             input,
             has_header: false,
@@ -243,87 +200,62 @@ impl Table {
 
     /// All files must have the same columns. A header that is given renames them.
     fn of_parquet(inputs: Vec<Input>, names: Option<Header>, dialect: &Dialect) -> Result<Vec<Self>, LoadError> {
-        let format = Format {
-            array_delimiter: dialect.array_delimiter.unwrap_or(Format::default().array_delimiter),
-            ..Format::default()
-        };
         let (columns, parts) = parts::describe(&inputs)?;
         let mut header = names.unwrap_or_default();
         if ![0, columns.stored_count, columns.names.len()].contains(&header.len()) {
-            let problem = RowError::Fields {
+            return Err(inputs[0].misunderstood(LayoutError::HeaderWidth {
                 found: columns.names.len(),
                 expected: header.len(),
-            };
-            return Err(inputs[0].misunderstood(LayoutError::Header(problem)));
+            }));
         }
         header.extend(&columns.names[header.len()..]);
         let header = Arc::new(header);
         let columns = Arc::new(columns);
         let table = |(at, (input, part))| Table {
-            input,
-            format,
             header: header.clone(),
-            has_header: false,
-            skipped_lines: 0,
-            notation: notation_of(dialect),
-            filter: None,
             parquet: Some((part, columns.clone())),
-            edge_list: None,
-            records: None,
-            partition: Vec::new(),
-            whole_ids: Vec::new(),
             flattens: dialect.flatten,
             is_first: at == 0,
             encoding: None,
+            ..Self::new(input, dialect)
         };
         Ok(inputs.into_iter().zip(parts).enumerate().map(table).collect())
     }
 
     /// Its rows behind the header; `count` grows by the bytes that are read.
-    pub(super) fn rows(&self, count: &Arc<AtomicU64>) -> Result<FileRows, LoadError> {
+    pub(super) fn rows(&self, count: &Arc<AtomicU64>) -> Result<FileRows<'_>, LoadError> {
+        let unreadable = |source| self.input.unreadable(source);
         if let Some((part, _)) = &self.parquet {
             let rows = ParquetRows::open(self.input.file()?, part.clone(), count.clone());
-            let rows = rows.map_err(|source| self.input.unreadable(source))?;
-            return Ok(FileRows::Parquet(Box::new(rows)));
+            return Ok(FileRows::Parquet(Box::new(rows.map_err(unreadable)?)));
         }
         let mut text = self.input.text(self.encoding, count)?;
         if let Some((syntax, uses)) = &self.records {
-            let mut rows = RecordRows::new(text, *syntax, &self.header);
+            let mut rows = RecordRows::new(text, *syntax, &self.header).map_err(unreadable)?;
             rows.uses.clone_from(uses);
-            rows.partition.clone_from(&self.partition);
+            rows.partition.clone_from(&self.edits.partition);
             return Ok(FileRows::Records(Box::new(rows)));
         }
         if let Some(separation) = self.edge_list.filter(|separation| *separation != Separation::Table) {
             text = Box::new(AsCsv::new(text, separation, self.format.quote));
         }
-        let known = Dialect {
-            backslash_escapes: self.format.has_backslash_escapes,
-            delimiter: Some(char::from(self.format.delimiter)),
-            array_delimiter: Some(self.format.array_delimiter),
-            quote: Some(self.format.quote),
-            keep_spaces: self.format.keeps_spaces,
-            skip_lines: Some(self.skipped_lines),
-            ..Dialect::default()
-        };
         let mut rows = Rows::new(text, self.format.into());
-        begin(&self.input, &mut rows, &known)?;
+        let (_, passed_over) = named_delimiter(skip_lines(&mut rows, self.skipped_lines).map_err(unreadable)?);
+        rows.begin(header_format(self.format), passed_over);
         if self.has_header {
             read_header(&self.input, &mut rows)?;
         }
-        let edits = Edits {
-            stored_width: self.stored_width(),
-            partition: self.partition.clone(),
-            whole_ids: self.whole_ids.clone(),
-        };
-        Ok(match self.edge_list {
-            Some(_) => FileRows::EdgeList(rows, edits),
-            None => FileRows::Text(rows, self.filter, edits),
-        })
+        rows.begin(self.format.into(), 0);
+        Ok(FileRows::Text(TextFile {
+            table: self,
+            rows,
+            field_count: 0,
+        }))
     }
 
     /// Returns the number of columns of a text file, without those of its folders.
     pub(super) fn stored_width(&self) -> usize {
-        self.header.len() - self.partition.len()
+        self.header.len() - self.edits.partition.len()
     }
 
     /// Shows each row to `look` until that returns false. Bad rows are passed over, because the load reports them.
@@ -338,14 +270,15 @@ impl Table {
         }
     }
 
-    /// Returns the first row, or a row without fields if there is none.
-    pub(super) fn first_row(&self) -> Result<StringRecord, LoadError> {
-        let mut first = StringRecord::new();
+    /// Returns the first rows, from which the roles of the columns are guessed.
+    pub(super) fn first_rows(&self) -> Result<Vec<StringRecord>, LoadError> {
+        let (mut rows, mut bytes) = (Vec::new(), 0);
         self.scan(|record| {
-            first.clone_from(record);
-            false
+            rows.push(StringRecord::from_iter(record));
+            bytes += record.as_slice().len() + record.len();
+            rows.len() < 2 || rows.len() < FIRST_ROWS && bytes < FIRST_ROWS_BYTES
         })?;
-        Ok(first)
+        Ok(rows)
     }
 
     /// Returns whether the file itself gives the types of its values.
@@ -364,10 +297,7 @@ impl Table {
 
     /// Returns whether a row of a text file repeats the header.
     pub(super) fn is_header(&self, record: &StringRecord) -> bool {
-        let is_equal = |(field, name): (&str, &str)| match self.format.keeps_spaces {
-            true => field.trim() == name.trim(),
-            false => field == name,
-        };
+        let is_equal = |(field, name): (&str, &str)| field.trim_ascii() == name.trim_ascii();
         let mut stored = record.iter().zip(self.header.iter()).take(self.stored_width());
         record.len() == self.header.len() && !self.has_typed_values() && stored.all(is_equal)
     }
@@ -409,7 +339,7 @@ fn with_partitions(mut tables: Vec<Table>) -> Vec<Table> {
         };
         for (table, input) in tables.iter_mut().zip(&inputs) {
             let value = find(input, name).map(|partition| partition.value(&value_type));
-            table.partition.push(value.unwrap_or_else(Value::null));
+            table.edits.partition.push(value.unwrap_or_else(Value::null));
         }
     }
     let header = Arc::new(header);
@@ -419,48 +349,38 @@ fn with_partitions(mut tables: Vec<Table>) -> Vec<Table> {
     tables
 }
 
-fn notation_of(dialect: &Dialect) -> Notation {
-    Notation {
-        decimal: dialect.decimal,
-        may_group_by_points: false,
-        date_format: dialect.date_format.clone(),
-        nulls: dialect.nulls.clone(),
-        has_json_lists: dialect.json_lists,
-    }
-}
-
-/// Opens a text file at its header, whose names never have spaces around them.
+/// Opens a text file at its header. Also returns the format of its rows, and the number of lines above the header.
 fn open(input: &Input, dialect: &Dialect) -> Result<(TextRows, Format, u16), LoadError> {
-    let text = input.text(dialect.encoding, &Arc::default())?;
-    let mut rows = Rows::new(text, Format::default().into());
-    let trimming = Dialect {
-        keep_spaces: false,
-        ..dialect.clone()
-    };
-    let (format, skipped_lines) = begin(input, &mut rows, &trimming)?;
+    let unreadable = |source| input.unreadable(source);
+    let mut rows = Rows::new(input.text(dialect.encoding, &Arc::default())?, Format::default().into());
+    let beginning = rows.beginning().map_err(unreadable)?;
+    let skipped_lines = dialect.skip_lines.unwrap_or_else(|| lines_above_header(beginning));
+    let decided = dialect.decide(skip_lines(&mut rows, skipped_lines).map_err(unreadable)?);
+    let (format, passed_over) = decided.map_err(|problem| input.misunderstood(problem))?;
+    rows.begin(header_format(format), passed_over);
     Ok((rows, format, skipped_lines))
 }
 
-/// Goes to the header; gives the format, and the number of lines above the header.
-fn begin(input: &Input, rows: &mut TextRows, dialect: &Dialect) -> Result<(Format, u16), LoadError> {
-    let unreadable = |source| input.unreadable(source);
-    let beginning = rows.beginning().map_err(unreadable)?;
-    let skipped_lines = dialect.skip_lines.unwrap_or_else(|| lines_above_header(beginning));
-    (0..skipped_lines)
-        .try_for_each(|_| rows.pass_line())
-        .map_err(unreadable)?;
-    let beginning = rows.beginning().map_err(unreadable)?;
-    let (format, passed_over) = dialect
-        .decide(beginning)
-        .map_err(|problem| input.misunderstood(problem))?;
-    rows.begin(format.into(), passed_over);
-    Ok((format, skipped_lines))
+/// Skips lines, and returns the beginning of the remaining text.
+fn skip_lines(rows: &mut TextRows, count: u16) -> std::io::Result<&[u8]> {
+    (0..count).try_for_each(|_| rows.pass_line())?;
+    rows.beginning()
 }
 
-fn read_header(input: &Input, rows: &mut TextRows) -> Result<Header, LoadError> {
+/// Returns the format in which a header is read. Its names never have spaces around them.
+fn header_format(format: Format) -> kotoba_import::rows::Format {
+    let spaces = Spaces::Removed;
+    Format { spaces, ..format }.into()
+}
+
+/// Reads a header. Also returns whether all its names have quotes.
+fn read_header(input: &Input, rows: &mut TextRows) -> Result<(Header, bool), LoadError> {
     let mut header = Header::new();
     match rows.next(&mut header).map_err(|source| input.unreadable(source))? {
-        Next::Row { .. } => Ok(join_options(&header)),
+        Next::Row { .. } => Ok((
+            join_options(&header),
+            (0..header.len()).all(|index| rows.was_quoted(index)),
+        )),
         Next::Bad { problem, .. } => Err(input.misunderstood(LayoutError::Header(problem.into()))),
         Next::End => Err(input.misunderstood(LayoutError::Empty)),
     }

@@ -16,6 +16,8 @@ const STRINGS: &str = r#"s=["a","b c","it's","q\"x","x,y","a;b","","NULL"," s ",
 struct Loaded {
     /// This has a line for each node, and then one for each relationship.
     graph: Vec<String>,
+    /// The first properties of the ends of each relationship, as in `1>2`, in sorted order.
+    ends: Vec<String>,
     /// This has the notes and the warnings.
     said: String,
 }
@@ -59,7 +61,31 @@ async fn load_in(folder: &Path, command: &str) -> Result<Loaded, String> {
     let edges = memory.edges().into_iter();
     graph.extend(edges.map(|edge| line(format!("-{}->", edge.r#type), &edge.properties)));
     let said = said.join("\n");
-    Ok(Loaded { graph, said })
+    let id = |end: &_| {
+        memory
+            .node(end)
+            .properties
+            .values()
+            .next()
+            .map(shown)
+            .unwrap_or_default()
+    };
+    let edges = memory.edges().into_iter();
+    let mut ends =
+        Vec::from_iter(edges.map(|edge| format!("{}>{}", id(&edge.source), id(&edge.target)).replace('"', "")));
+    ends.sort();
+    Ok(Loaded { graph, ends, said })
+}
+
+async fn of_files(contents: &[(&str, &str)], command: &str) -> Result<Loaded, String> {
+    load_in(files(contents).path(), command).await
+}
+
+/// Returns the graph as one text, or the error.
+async fn outcome(content: &str, command: &str) -> String {
+    text(content, command)
+        .await
+        .map_or_else(|error| error, |loaded| loaded.graph.join("; "))
 }
 
 async fn written(command: &str) -> Loaded {
@@ -78,7 +104,10 @@ async fn column(header: &str, fields: &[&str], options: &str) -> Result<Loaded, 
     text(&format!(":ID,\"{header}\"\n{rows}"), format!("@f {options}").trim()).await
 }
 
+mod edge_lists;
 mod graphml;
+mod json;
+mod neptune;
 mod parquet;
 mod plain;
 mod tables;

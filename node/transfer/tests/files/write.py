@@ -50,6 +50,12 @@ for number, compression in enumerate(["snappy", "zstd", "gzip", "lz4"]):
 pq.write_table(pa.table({"id:ID": [1]}), "brotli.parquet", compression="brotli", store_schema=False)
 too_large = pa.table({"id:ID": [1, 2], "n": pa.array([1, 2**63], pa.uint64())})
 pq.write_table(too_large, "too-large.parquet", store_schema=False)
+hashes = {
+    "hash": pa.array([1, 2**64 - 1], pa.uint64()),
+    "decimal": pa.array([1, 2**64 - 1], pa.decimal128(20, 0)),
+    "small": pa.array([1, 2], pa.uint64()),
+}
+pq.write_table(pa.table(hashes), "hashes.parquet", store_schema=False)
 duckdb.sql("""COPY (SELECT 1::DOUBLE AS "from", 2 AS "to", INTERVAL '1 month 2 days 3.5 seconds' AS took) TO 'duckdb.parquet'""")
 
 graph = nx.Graph(node_default={"colour": "red"})

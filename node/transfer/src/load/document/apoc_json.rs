@@ -1,7 +1,6 @@
 //! Reads the files of `apoc.export.json`, in each of its values of `jsonFormat`.
 //!
-//! The formats differ only in the lists and maps around the objects of the entities. This reader finds the text of one such
-//! object at a time, so a file of any size is read in little memory.
+//! The formats differ only in the lists and maps around the objects of the entities.
 
 use std::collections::BTreeMap;
 use std::io::{self, BufRead};
@@ -13,8 +12,9 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::{Map, Value as Json};
 
+use super::json_values::JsonValues;
 use super::lines::Lines;
-use super::{Entity, Found, Reader, invalid};
+use super::{Entity, Found, Reader};
 use crate::load::error::RowError;
 use crate::load::field::warning::{LARGE_INTEGER, has_large_integer};
 use crate::load::remarks::Remarks;
@@ -67,99 +67,16 @@ impl From<Id> for String {
     }
 }
 
-/// Follows the brackets and strings of JSON, one byte at a time.
-#[derive(Default)]
-struct Nesting {
-    depth: usize,
-    is_in_string: bool,
-    is_escaped: bool,
-}
-
-impl Nesting {
-    fn take(&mut self, byte: u8) {
-        match byte {
-            _ if self.is_escaped => self.is_escaped = false,
-            b'\\' if self.is_in_string => self.is_escaped = true,
-            b'"' => self.is_in_string = !self.is_in_string,
-            _ if self.is_in_string => {}
-            b'{' | b'[' => self.depth += 1,
-            b'}' | b']' => self.depth = self.depth.saturating_sub(1),
-            _ => {}
-        }
-    }
-}
-
 pub(super) struct Objects {
-    text: Lines,
+    values: JsonValues,
     kind: Kind,
-    nesting: Nesting,
-    /// So many lists and maps are around each entity. It is none until the beginning of the file was seen.
-    outer_depth: Option<usize>,
-    object: Vec<u8>,
 }
 
 impl Objects {
-    pub(super) fn new(text: Lines, kind: Kind) -> Self {
-        Objects {
-            text,
-            kind,
-            nesting: Nesting::default(),
-            outer_depth: None,
-            object: Vec::new(),
-        }
-    }
-
-    /// Passes over the text before the next entity. Returns false at the end of the file.
-    fn find_object(&mut self) -> io::Result<bool> {
-        loop {
-            let buffer = self.text.fill_buf()?;
-            let outer_depth = *self.outer_depth.get_or_insert_with(|| outer_depth(buffer));
-            let Some(&byte) = buffer.first() else {
-                return match self.nesting.depth {
-                    0 if !self.nesting.is_in_string => Ok(false),
-                    _ => Err(self.cut_short()),
-                };
-            };
-            let Nesting {
-                depth, is_in_string, ..
-            } = self.nesting;
-            let is_expected = match byte {
-                b'{' if !is_in_string && depth == outer_depth => return Ok(true),
-                b',' | b':' => true,
-                b'{' | b'[' if !is_in_string => depth < outer_depth,
-                b'}' | b']' | b'"' => depth > 0,
-                _ => is_in_string || byte.is_ascii_whitespace(),
-            };
-            if !is_expected {
-                return Err(invalid(format!(
-                    "line {} of this JSON file has text that is neither a node nor a relationship of apoc.export.json",
-                    self.text.line
-                )));
-            }
-            self.nesting.take(byte);
-            self.text.consume(1);
-        }
-    }
-
-    fn read_object(&mut self) -> io::Result<()> {
-        self.object.clear();
-        let outer_depth = self.nesting.depth;
-        loop {
-            let buffer = self.text.fill_buf()?;
-            if buffer.is_empty() {
-                return Err(self.cut_short());
-            }
-            let last = buffer.iter().position(|byte| {
-                self.nesting.take(*byte);
-                self.nesting.depth == outer_depth
-            });
-            let length = last.map_or(buffer.len(), |last| last + 1);
-            self.object.extend(&buffer[..length]);
-            self.text.consume(length);
-            if last.is_some() {
-                return Ok(());
-            }
-        }
+    pub(super) fn new(mut text: Lines, kind: Kind) -> io::Result<Self> {
+        let depth = outer_depth(text.fill_buf()?);
+        let values = JsonValues::new(text, depth, &[]);
+        Ok(Objects { values, kind })
     }
 
     /// Warns of what is lost of the last object. The other keys are those that the reader does not use.
@@ -167,16 +84,9 @@ impl Objects {
         for key in other_keys.keys().filter(|key| *key != "id") {
             remarks.add_about("key", key, "it is left out, because it is not among the properties");
         }
-        if has_large_integer(&self.object) {
+        if has_large_integer(&self.values.object) {
             remarks.add(LARGE_INTEGER);
         }
-    }
-
-    fn cut_short(&self) -> io::Error {
-        invalid(format!(
-            "the JSON is not complete at its end in line {}: export it again",
-            self.text.line
-        ))
     }
 }
 
@@ -193,13 +103,10 @@ fn outer_depth(beginning: &[u8]) -> usize {
 impl Reader for Objects {
     fn next(&mut self, remarks: &mut Remarks) -> io::Result<Option<Found>> {
         loop {
-            self.text.begin_entity();
-            if !self.find_object()? {
+            let Some(line) = self.values.next()? else {
                 return Ok(None);
-            }
-            let line = self.text.line;
-            self.read_object()?;
-            let entity = match (serde_json::from_slice(&self.object), self.kind) {
+            };
+            let entity = match (serde_json::from_slice(&self.values.object), self.kind) {
                 (
                     Ok(Object::Node {
                         id,

@@ -10,7 +10,7 @@ use serde_json::{Map, Value as Json};
 
 use super::lines::Lines;
 use super::{Entity, Found, Reader};
-use crate::load::edge_list::read_line;
+use crate::load::edge_list::lines::read_line;
 use crate::load::error::RowError;
 use crate::load::remarks::Remarks;
 use crate::load::sender::Kind;

@@ -8,7 +8,7 @@ use kotoba_import::text::Text;
 pub(super) const MAX_ENTITY_TEXT_BYTES: usize = 16 << 20;
 const BUFFER_BYTES: usize = 64 << 10;
 
-pub(super) struct Lines {
+pub(in crate::load) struct Lines {
     input: BufReader<Text>,
     pub line: u64,
     /// The bytes that were consumed since the last entity.
@@ -17,7 +17,7 @@ pub(super) struct Lines {
 
 impl Lines {
     /// The first buffer is full, however little the first read gives. A reader can tell the form of the file from it.
-    pub(super) fn new(mut text: Text) -> io::Result<Self> {
+    pub(in crate::load) fn new(mut text: Text) -> io::Result<Self> {
         let mut beginning = Vec::new();
         text.by_ref().take(BUFFER_BYTES as u64).read_to_end(&mut beginning)?;
         let text: Text = Box::new(Cursor::new(beginning).chain(text));

@@ -5,7 +5,8 @@
 pub(super) mod apoc_json;
 mod exported;
 pub(super) mod graphml;
-mod lines;
+pub(super) mod json_values;
+pub(super) mod lines;
 pub(super) mod spool;
 
 use std::io;
@@ -70,10 +71,10 @@ impl Document {
 
     /// Gives only the entities of one kind. `count` grows by the bytes that are read.
     pub(super) fn open(&self, kind: Kind, count: &Arc<AtomicU64>) -> Result<Box<dyn Reader>, LoadError> {
-        let text =
-            || lines::Lines::new(self.input.text(self.encoding, count)?).map_err(|error| self.input.unreadable(error));
+        let unreadable = |error| self.input.unreadable(error);
+        let text = || lines::Lines::new(self.input.text(self.encoding, count)?).map_err(unreadable);
         Ok(match &self.syntax {
-            Syntax::ApocJson => Box::new(apoc_json::Objects::new(text()?, kind)),
+            Syntax::ApocJson => Box::new(apoc_json::Objects::new(text()?, kind).map_err(unreadable)?),
             Syntax::Exported => Box::new(exported::ExportedLines::new(text()?, kind)),
             Syntax::GraphMl(options) => Box::new(graphml::Elements::new(text()?, kind, options.clone())),
             Syntax::Spool => Box::new(spool::Records::new(self.input.file()?, count.clone())),

@@ -7,6 +7,7 @@ use kotoba_proto::value::ValueType;
 use super::brackets::{self, Bracketed, Words};
 use super::{Decimal, Defaults, Notation, TaggedType};
 use crate::load::error::excerpt;
+use crate::load::neptune;
 
 impl Notation {
     pub(super) fn list(
@@ -38,6 +39,11 @@ impl Notation {
         }
         if text.split(separator).nth(MAX_ELEMENTS).is_some() {
             return Err(format!("the list has more than {MAX_ELEMENTS} elements"));
+        }
+        if defaults.is_neptune && *element == ValueType::String {
+            return Ok(Value::list(
+                neptune::elements(text, separator).into_iter().map(Value::from),
+            ));
         }
         let elements = text.split(separator).map(|part| self.scalar(element, defaults, part));
         Ok(Value::list(elements.collect::<Result<Vec<_>, _>>()?))

@@ -54,6 +54,8 @@ pub(super) struct Defaults {
     pub is_verbatim: bool,
     /// True if a list of strings is in brackets even where its elements have no quotes, as in `[a, b]`.
     pub has_brackets: bool,
+    /// True if the column follows the rules of Amazon Neptune for dates, booleans and lists.
+    pub is_neptune: bool,
     /// If this is set, it is the type of the column, whose `ValueType` is then `Json`.
     pub tagged: Option<TaggedType>,
 }
@@ -61,6 +63,11 @@ pub(super) struct Defaults {
 impl Notation {
     pub(super) fn is_missing(&self, text: &str) -> bool {
         text.is_empty() || self.nulls.iter().any(|null| null == text)
+    }
+
+    /// Returns whether the user has declared that `""` is a missing value.
+    pub(super) fn has_empty_null(&self) -> bool {
+        self.nulls.iter().any(String::is_empty)
     }
 
     /// Adopts what is not decided yet from a text that can be read in one way only.
@@ -115,6 +122,7 @@ impl Notation {
                 return parse(&ValueType::Integer, text).or_else(|_| parse(value_type, text));
             }
             ValueType::Float => number::plain_float(text, self)?,
+            ValueType::Boolean if defaults.is_neptune => return Ok(text.eq_ignore_ascii_case("true").into()),
             ValueType::Boolean => plain_boolean(text),
             ValueType::Date
             | ValueType::LocalTime

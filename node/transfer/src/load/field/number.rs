@@ -36,6 +36,12 @@ impl Decimal {
         }
     }
 
+    /// Returns whether a text is a number with either decimal separator.
+    pub(in crate::load) fn is_number(text: &str) -> bool {
+        let is_number = |decimal: Decimal| decimal.plain(text).is_some();
+        text.contains(|c: char| c.is_ascii_digit()) && (is_number(Decimal::Point) || is_number(Decimal::Comma))
+    }
+
     /// The number without groups and with a decimal point.
     fn plain(self, text: &str) -> Option<String> {
         let (decimal, thousands) = match self {

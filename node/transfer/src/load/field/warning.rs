@@ -31,6 +31,9 @@ impl Notation {
                     }
                 })
             }
+            ValueType::Boolean if defaults.is_neptune && !["true", "false"].contains(&&*text.to_ascii_lowercase()) => {
+                Some("as in Neptune, any value other than true is loaded as false")
+            }
             ValueType::String if text == r"\N" => {
                 Some(r"\N is loaded as a string; if it stands for a missing value, use --null '\N'")
             }
@@ -46,7 +49,10 @@ impl Notation {
 /// Returns a warning about a string that had quotes in a text file.
 pub(in crate::load) fn about_quoted(text: &str) -> Option<&'static str> {
     if text.is_empty() {
-        return Some(r#""" creates no property; the type string{verbatim:true} loads it as an empty string"#);
+        return Some(
+            "\"\" creates no property in a file that quotes every field; the type string{verbatim:true} loads it as an \
+             empty string",
+        );
     }
     // Backslashes beside quotes are more likely those of JSON.
     let may_be_escaped = text.contains(r"\\") && !text.contains('"') && !text.replace(r"\\", "").contains('\\');

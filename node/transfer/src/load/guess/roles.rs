@@ -1,31 +1,23 @@
 //! Finds the roles of the columns in a header that has none, and writes them into the header as neo4j-admin has them.
 
 use clap::Args;
+use clap::builder::NonEmptyStringValueParser;
 
+use super::ends;
 use crate::load::error::LayoutError;
 use crate::load::header;
 use crate::load::table::Header;
 
 /// These names are compared in lower case, and without any character but letters and digits.
 const IDS: [&str; 4] = ["id", "nodeid", "node", "key"];
-const TYPES: [&str; 5] = ["type", "relationshiptype", "reltype", "relationship", "relation"];
-const ENDS: [[&str; 2]; 13] = [
-    ["source", "target"],
-    ["src", "dst"],
-    ["from", "to"],
-    ["start", "end"],
-    ["source", "destination"],
-    ["src", "dest"],
-    ["head", "tail"],
-    ["node1", "node2"],
-    ["id1", "id2"],
-    ["sender", "receiver"],
-    ["sender", "recipient"],
-    ["caller", "callee"],
-    ["payer", "payee"],
+const TYPES: [&str; 6] = [
+    "type",
+    "relationshiptype",
+    "reltype",
+    "relationship",
+    "predicate",
+    "relation",
 ];
-/// `source_id` and `FromNodeId` name ends too. They go first, because `start` and `end` may be times.
-const END_SUFFIXES: [&str; 4] = ["id", "nodeid", "node", ""];
 
 /// What the user has said of the columns of tables without a neo4j-admin header.
 #[derive(Clone, Debug, Default, Args)]
@@ -45,6 +37,13 @@ pub(in crate::load) struct Roles {
     /// Column with the types in plain tables of relationships; by default, it is guessed if the file is given no type
     #[arg(long, value_name = "COLUMN", conflicts_with = "mapping")]
     pub type_column: Option<String>,
+    /// Label of the start nodes in edge lists and plain tables of relationships; each label has its own set of ids
+    #[arg(long, value_name = "LABEL", conflicts_with_all = ["mapping", "node_label"], requires = "end_label")]
+    #[arg(value_parser = NonEmptyStringValueParser::new())]
+    pub start_label: Option<String>,
+    /// Label of the end nodes in edge lists and plain tables of relationships
+    #[arg(long, value_name = "LABEL", requires = "start_label", value_parser = NonEmptyStringValueParser::new())]
+    pub end_label: Option<String>,
     /// Guess the type of every column of CSV that has none in its header; this is the default for plain tables that
     /// are loaded with their relationships
     #[arg(long, conflicts_with = "mapping")]
@@ -57,7 +56,21 @@ impl Roles {
     }
 
     pub(in crate::load) fn are_given_for_edges(&self) -> bool {
-        self.start_column.is_some() || self.type_column.is_some()
+        self.start_column.is_some() || self.type_column.is_some() || self.start_label.is_some()
+    }
+
+    /// Returns the labels that the user has given to the start and end nodes.
+    pub(in crate::load) fn end_labels(&self) -> Option<[&str; 2]> {
+        Some([self.start_label.as_deref()?, self.end_label.as_deref()?])
+    }
+
+    /// Returns the options that give a role in a table of relationships by the name of a column.
+    pub(in crate::load) fn edge_column_names(&self) -> impl Iterator<Item = &String> {
+        let columns = [&self.start_column, &self.end_column, &self.type_column];
+        columns
+            .into_iter()
+            .flatten()
+            .filter(|name| name.parse::<usize>().is_err())
     }
 
     /// Returns whether a plain header seems to be that of nodes.
@@ -98,31 +111,28 @@ impl Roles {
 
     /// Returns the header of a table of relationships with its roles.
     ///
-    /// The first row tells a column of types from Gephi's `Type`. It is none if the file was given a type.
+    /// A column of types is guessed only if the file `needs_type`.
     pub(in crate::load) fn of_edges(
         &self,
         header: &Header,
-        first_row: Option<&Header>,
+        first_rows: &[Header],
+        needs_type: bool,
         is_edge_list: bool,
     ) -> Result<Header, LayoutError> {
-        let first_two = first_named(header).filter(|first| is_edge_list && first + 1 < header.len());
         let [start, end] = match self.start_column.as_ref().zip(self.end_column.as_ref()) {
             Some((start, end)) => [position(header, start)?, position(header, end)?],
-            None => ends(header)
-                .or(first_two.map(|first| [first, first + 1]))
-                .ok_or_else(|| LayoutError::NoEnds {
-                    present: listed(header),
-                })?,
+            None => ends::of(header, first_rows, is_edge_list).ok_or_else(|| LayoutError::NoEnds {
+                present: listed(header),
+            })?,
         };
+        // Gephi's column `Type` holds these words.
         let is_direction = |text: &str| ["directed", "undirected", "mixed"].contains(&simplified(text).as_str());
         let type_column = match &self.type_column {
             Some(name) => Some(position(header, name)?),
             None => first_of(header, &TYPES).filter(|index| {
-                let has_types = first_row.is_some_and(|row| !row.get(*index).is_some_and(is_direction));
-                has_types
-                    && !header
-                        .iter()
-                        .any(|column| column.to_ascii_uppercase().ends_with(":TYPE"))
+                let first = first_rows.first().and_then(|row| row.get(*index));
+                let is_free = ![start, end].contains(index) && !header::has_role(header, "TYPE");
+                needs_type && is_free && !first.is_some_and(is_direction)
             }),
         };
         distinct(&Vec::from_iter([start, end].into_iter().chain(type_column)))?;
@@ -138,14 +148,7 @@ impl Roles {
 
 /// Returns whether a header names the ends of relationships, by their roles or by usual names.
 pub(in crate::load) fn has_ends(header: &Header) -> bool {
-    header::has_ids(header) || ends(header).is_some()
-}
-
-fn ends(header: &Header) -> Option<[usize; 2]> {
-    END_SUFFIXES.iter().find_map(|suffix| {
-        let find = |name: &str| first_of(header, &[&format!("{name}{suffix}")]);
-        ENDS.iter().find_map(|[start, end]| Some([find(start)?, find(end)?]))
-    })
+    header::has_ids(header) || !ends::named_pairs(header).is_empty()
 }
 
 /// Returns the columns so that each is read as a property, except for the row numbers that pandas and R write first.
@@ -198,14 +201,16 @@ pub(in crate::load) fn simplified(column: &str) -> String {
         .replace(|character: char| !character.is_alphanumeric(), "")
 }
 
-/// Finds a column by its name, or by its number from 1 on.
-fn position(header: &Header, name: &str) -> Result<usize, LayoutError> {
+/// Finds a column by its name, or by its number from 1 on. The `#` before the first name of a header is optional.
+pub(in crate::load) fn position(header: &Header, name: &str) -> Result<usize, LayoutError> {
     let numbered = name
         .parse::<usize>()
         .ok()
         .filter(|number| (1..=header.len()).contains(number));
     let named = header.iter().position(|column| column == name);
+    let is_first = |first: &str| first.trim_start_matches('#') == name.trim_start_matches('#');
     named
+        .or(header.get(0).is_some_and(is_first).then_some(0))
         .or(numbered.map(|number| number - 1))
         .ok_or_else(|| LayoutError::NoColumn {
             column: name.to_owned(),

@@ -34,7 +34,7 @@ pub(in crate::load) fn apply(plan: &mut Plan) -> Result<bool, LoadError> {
         return Ok(false);
     }
     for Source { table, layout } in plan.nodes.iter_mut().filter(|nodes| !nodes.table.has_typed_values()) {
-        table.whole_ids.clone_from(&layout.id);
+        table.edits.whole_ids.clone_from(&layout.id);
         for column in &mut layout.shared.properties {
             let has_declared_type = table.header[column.index].contains(':');
             if layout.id.contains(&column.index) && !has_declared_type {
@@ -43,7 +43,7 @@ pub(in crate::load) fn apply(plan: &mut Plan) -> Result<bool, LoadError> {
         }
     }
     for Source { table, layout } in plan.edges.iter_mut().chain(&mut plan.edge_lists) {
-        table.whole_ids = vec![layout.start.columns[0], layout.end.columns[0]];
+        table.edits.whole_ids = vec![layout.start.columns[0], layout.end.columns[0]];
     }
     Ok(true)
 }
@@ -51,11 +51,11 @@ pub(in crate::load) fn apply(plan: &mut Plan) -> Result<bool, LoadError> {
 /// A program writes all ids of a column alike, so the first rows tell whether the files must be read through.
 fn begin_with_floats(tables: &[(&Table, Vec<usize>)]) -> Result<bool, LoadError> {
     for (table, columns) in tables.iter().filter(|(table, _)| !table.has_typed_values()) {
-        let row = table.first_row()?;
-        if columns
+        let rows = table.first_rows()?;
+        let mut ids = rows
             .iter()
-            .any(|column| row.get(*column).and_then(from_float).is_some())
-        {
+            .flat_map(|row| columns.iter().filter_map(|column| row.get(*column)));
+        if ids.any(|id| id.contains('.') && from_float(id).is_some()) {
             return Ok(true);
         }
     }

@@ -8,7 +8,7 @@ use crate::load::document::{Document, Syntax};
 use crate::load::plan::{Plan, Source};
 
 /// The version of the way from files to batches. It changes if a file gives other rows, or rows give other batches.
-const BATCHING: u32 = 3;
+const BATCHING: u32 = 4;
 /// The version for the spools of `kotoba migrate`, which do not depend on how other files are read.
 const SPOOL_BATCHING: u32 = 2;
 
@@ -143,6 +143,7 @@ mod tests {
         let inputs = |command| Inputs::of(&plan_in(folder.path(), command).unwrap(), 10);
         for (before, now) in [
             ("@n.csv", "@n.csv --keep-spaces"),
+            ("@n.csv", "@n.csv --trim-strings"),
             ("@g.graphml", "@g.graphml --id-property name"),
             ("@g.graphml", "@g.graphml --id-property none"),
             ("@g.graphml", "@g.graphml --id-type int"),
@@ -160,7 +161,7 @@ mod tests {
         let folder = files(&[("n.csv", "id:ID\n1\n")]);
         let now = Inputs::of(&plan_in(folder.path(), "@n.csv").unwrap(), 10);
         let released = Inputs {
-            batching: 2,
+            batching: 3,
             ..now.clone()
         };
         assert_eq!(released.check(&now), Err(Changed::Version));

@@ -131,7 +131,7 @@ impl ParquetRows {
         for (position, cell) in self.cells.iter().enumerate() {
             let text = match self.part.uses.get(&position) {
                 Some(used @ (ColumnUse::Labels | ColumnUse::Type)) => names_in(cell, *used).ok(),
-                Some(ColumnUse::Number) | None => cell.as_ref().ok().and_then(plain_text),
+                Some(ColumnUse::Number | ColumnUse::Id) | None => cell.as_ref().ok().and_then(plain_text),
             };
             record.push_field(&text.unwrap_or_default());
         }
@@ -141,7 +141,8 @@ impl ParquetRows {
 
     /// Fails if a cell of the last row holds labels or a type that its text does not give.
     pub(super) fn check_names(&self) -> std::result::Result<(), RowError> {
-        for (position, used) in self.part.uses.iter().filter(|(_, used)| **used != ColumnUse::Number) {
+        let has_names = |(_, used): &(&usize, &ColumnUse)| matches!(used, ColumnUse::Labels | ColumnUse::Type);
+        for (position, used) in self.part.uses.iter().filter(has_names) {
             names_in(&self.cells[*position], *used)
                 .map_err(|problem| RowError::Entity(format!("column {}: {problem}", position + 1)))?;
         }
@@ -180,11 +181,12 @@ impl ParquetRows {
         self.next_group += 1;
         self.leaves.clear();
         for (position, column) in self.meanings.iter().enumerate() {
-            let is_number = self.part.uses.get(&position) == Some(&ColumnUse::Number);
             for meaning in &column.leaves {
-                let meaning = match meaning {
-                    Meaning::Duration { .. } | Meaning::Months if is_number => Meaning::Plain,
-                    other => other.clone(),
+                let meaning = match (meaning, self.part.uses.get(&position)) {
+                    (Meaning::Duration { .. } | Meaning::Months, Some(ColumnUse::Number)) => Meaning::Plain,
+                    (Meaning::Unsigned, Some(ColumnUse::Id)) => Meaning::UnsignedDigits,
+                    (Meaning::Decimal { scale: 0 }, Some(ColumnUse::Id)) => Meaning::DecimalDigits,
+                    (other, _) => other.clone(),
                 };
                 self.leaves.push(Leaf::open(&*group, self.leaves.len(), meaning)?);
             }

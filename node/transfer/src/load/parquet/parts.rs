@@ -27,6 +27,8 @@ pub(in crate::load) enum ColumnUse {
     Type,
     /// The column is declared as an integer or a float, so a duration stays the number that the file stores.
     Number,
+    /// The column holds ids, so integers that may have more than 63 bits are read as their digits.
+    Id,
 }
 
 /// What all files of a table have in common.

@@ -27,6 +27,10 @@ pub(super) enum Meaning {
     Decimal {
         scale: i32,
     },
+    /// An unsigned integer that is read as a string.
+    UnsignedDigits,
+    /// A decimal without a fraction that is read as a string if it is stored as bytes.
+    DecimalDigits,
     Date,
     Time {
         unit: i128,
@@ -94,7 +98,7 @@ impl Meaning {
 
     pub(super) fn of_int32(&self, number: i32) -> Cell {
         match self {
-            Meaning::Unsigned => Ok(number.cast_unsigned().into()),
+            Meaning::Unsigned | Meaning::UnsignedDigits => Ok(number.cast_unsigned().into()),
             _ => self.of_int64(number.into()),
         }
     }
@@ -103,6 +107,7 @@ impl Meaning {
         let nanoseconds = |unit: &i128| i128::from(number) * unit;
         match self {
             Meaning::Unsigned if number < 0 => Err(too_large(number.cast_unsigned())),
+            Meaning::UnsignedDigits => Ok(number.cast_unsigned().to_string().into()),
             Meaning::Decimal { scale } => decimal(number.into(), *scale),
             Meaning::Date => Ok(Kind::Date(number).into()),
             Meaning::Time { unit } => Ok(Kind::LocalTime(time_of_day(nanoseconds(unit))?).into()),
@@ -165,14 +170,18 @@ impl Meaning {
                 .map_err(|_| wrong_length()),
             (Meaning::Float16, &[low, high]) => Ok(half::f16::from_le_bytes([low, high]).to_f64().into()),
             (Meaning::Interval, _) => interval(bytes).ok_or_else(wrong_length),
-            (Meaning::Decimal { scale }, [first, rest @ ..]) => {
-                let append = |number: i128, byte: &u8| Some(number.checked_mul(256)? + i128::from(*byte));
-                let digits = rest.iter().try_fold(first.cast_signed().into(), append);
-                decimal(digits.ok_or("the decimal has more than 38 digits")?, *scale)
-            }
+            (Meaning::Decimal { scale }, [first, rest @ ..]) => decimal(unscaled(*first, rest)?, *scale),
+            (Meaning::DecimalDigits, [first, rest @ ..]) => Ok(unscaled(*first, rest)?.to_string().into()),
             _ => Ok(Bytes::copy_from_slice(bytes).into()),
         }
     }
+}
+
+/// Returns the digits of a decimal, whose first byte has the sign.
+fn unscaled(first: u8, rest: &[u8]) -> Result<i128, String> {
+    let append = |number: i128, byte: &u8| Some(number.checked_mul(256)? + i128::from(*byte));
+    let digits = rest.iter().try_fold(first.cast_signed().into(), append);
+    digits.ok_or_else(|| "the decimal has more than 38 digits".to_owned())
 }
 
 /// A decimal with a fraction becomes the nearest float.

@@ -19,8 +19,9 @@ const COMMON_SPACE: &str = "all";
 
 /// Fails with a mapping if the plan has guessed ends, or ids that overlap.
 pub(super) fn refuse_unclear(plan: &Plan) -> Result<(), LoadError> {
-    // A mapping cannot describe the other kinds of file.
-    if !plan.is_plain() || !plan.edge_lists.is_empty() {
+    // A mapping cannot describe the other kinds of file, and tables with their own id spaces may overlap.
+    let has_spaces = plan.nodes.iter().any(|nodes| !nodes.layout.space.is_empty());
+    if !plan.is_plain() || !plan.edge_lists.is_empty() || has_spaces {
         let unclear = plan.unclear.clone();
         return unclear.map_or(Ok(()), |(path, problem)| Err(LoadError::Layout { path, problem }));
     }

@@ -40,10 +40,9 @@ impl Plan {
             .of_nodes(&first.header, fallback)
             .map_err(misunderstood)?;
         let id_type = arguments.dialect.id_type.as_ref();
-        let has_label_column = with_roles
-            .iter()
-            .any(|column| column.to_ascii_uppercase().ends_with(":LABEL"));
-        if labels.is_empty() && !has_label_column {
+        let is_own = |end: &&str| end.split(':').all(|label| labels.iter().any(|own| own == label));
+        let space = arguments.roles.end_labels().into_iter().flatten().find(is_own);
+        if labels.is_empty() && !header::has_role(&with_roles, "LABEL") {
             labels.extend(
                 arguments
                     .node_label
@@ -56,7 +55,9 @@ impl Plan {
         self.used.node_roles = true;
         self.note_roles(first, &with_roles);
         self.add(tables, arguments.type_guess(true), |_, separator| {
-            header::nodes(&with_roles, labels, separator, id_type).map(Layout::Nodes)
+            let mut layout = header::nodes(&with_roles, labels, separator, id_type)?;
+            layout.space = space.unwrap_or_default().to_owned();
+            Ok(Layout::Nodes(layout))
         })
     }
 
@@ -68,8 +69,8 @@ impl Plan {
         arguments: &Arguments,
     ) -> Result<(), LoadError> {
         let first = &tables[0];
-        let first_row = edge_type.is_none().then(|| first.first_row()).transpose()?;
-        let with = |roles: &Roles| roles.of_edges(&first.header, first_row.as_ref(), is_edge_list);
+        let first_rows = first.first_rows()?;
+        let with = |roles: &Roles| roles.of_edges(&first.header, &first_rows, edge_type.is_none(), is_edge_list);
         let mut with_roles = with(arguments.roles);
         // The plan is completed with a guess, so that the error can offer a mapping for all its files.
         if let Err(problem @ LayoutError::NoEnds { .. }) = with_roles.clone()
@@ -82,15 +83,63 @@ impl Plan {
             with_roles = Ok(guessed);
         }
         let with_roles = with_roles.map_err(|problem| first.input.misunderstood(problem))?;
-        let has_type_column = with_roles
-            .iter()
-            .any(|column| column.to_ascii_uppercase().ends_with(":TYPE"));
+        let has_type_column = header::has_role(&with_roles, "TYPE");
         let edge_type = edge_type.or_else(|| (!has_type_column).then(|| DEFAULT_TYPE.to_owned()));
+        let spaces = self.end_spaces(first, is_edge_list, arguments)?;
         self.used.edge_roles = true;
         self.note_roles(first, &with_roles);
         self.add(tables, arguments.type_guess(true), |_, separator| {
-            header::edges(&with_roles, edge_type, separator).map(Layout::Edges)
+            let mut layout = header::edges(&with_roles, edge_type, separator)?;
+            [layout.start.space, layout.end.space] = spaces;
+            Ok(Layout::Edges(layout))
         })
+    }
+
+    /// Returns the id spaces of the start and end nodes. A space is named by the label of its nodes.
+    fn end_spaces(
+        &mut self,
+        table: &Table,
+        is_edge_list: bool,
+        arguments: &Arguments,
+    ) -> Result<[String; 2], LoadError> {
+        let has_labels = arguments.node_label.is_some() || !self.nodes.is_empty();
+        let spaces = match (arguments.roles.end_labels(), table.end_labels) {
+            (Some(given), _) => given,
+            (None, Some(_)) if has_labels => return Err(table.input.misunderstood(LayoutError::TwoKinds)),
+            (None, Some([start, end])) => {
+                self.note(format!(
+                    "{}: the columns name two kinds of nodes, which get the labels {start} and {end} unless you add \
+                     --start-label and --end-label",
+                    table.name()
+                ));
+                [start, end]
+            }
+            (None, None) => {
+                if is_edge_list && !has_labels && !roles::has_ends(&table.header) {
+                    self.note(format!(
+                        "{}: both ends share one set of ids; if they are two kinds of nodes, add --start-label and \
+                         --end-label",
+                        table.name()
+                    ));
+                }
+                ["", ""]
+            }
+        };
+        Ok(spaces.map(str::to_owned))
+    }
+
+    /// Fails if the ends have their own id spaces, so that no relationship can name the nodes of a table.
+    pub(super) fn refuse_nodes_of_neither_end(&self) -> Result<(), LoadError> {
+        let mut ends = self
+            .edges
+            .iter()
+            .flat_map(|edges| [&edges.layout.start, &edges.layout.end]);
+        let are_apart = self.used.edge_roles && self.edge_documents.is_empty() && ends.all(|end| !end.space.is_empty());
+        let mut tables = self.nodes.iter().filter(|nodes| !nodes.layout.id.is_empty());
+        match tables.find(|nodes| are_apart && nodes.layout.space.is_empty()) {
+            Some(nodes) => Err(nodes.table.input.misunderstood(LayoutError::NeitherEnd)),
+            None => Ok(()),
+        }
     }
 
     /// Says which roles the columns have got. An edge list without a header needs no such note.
@@ -120,11 +169,10 @@ impl Plan {
 
 /// Returns the id of the start node in the first row of a table of relationships.
 pub(super) fn first_start(table: &Table, is_edge_list: bool, roles: &Roles) -> Result<Option<String>, LoadError> {
-    let with_roles = roles.of_edges(&table.header, None, is_edge_list).unwrap_or_default();
-    let Some(start) = with_roles.iter().position(|column| column == ":START_ID") else {
-        return Ok(None);
-    };
-    Ok(table.first_row()?.get(start).map(str::to_owned))
+    let rows = table.first_rows()?;
+    let with_roles = roles.of_edges(&table.header, &rows, false, is_edge_list);
+    let start = with_roles.iter().flatten().position(|column| column == ":START_ID");
+    Ok(start.and_then(|start| Some(rows.first()?.get(start)?.to_owned())))
 }
 
 /// Returns the first column that has a name, or the index of pandas if only that holds the given id.

@@ -73,6 +73,33 @@ async fn the_times_of_polars_pyarrow_duckdb_and_spark_are_kept() {
 }
 
 #[tokio::test]
+async fn ids_beyond_the_signed_integers_are_strings() {
+    let load = async |id: &str, others: [&str; 2]| {
+        let ignored = format!("{} = 'ignore', {} = 'ignore'", others[0], others[1]);
+        let mapping = format!(
+            "nodes = [{{ file = 'hashes.parquet', id = '{id}', columns = {{ {ignored} }} }}]\n\
+             [[relationships]]\nfile = 'hashes.parquet'\ntype = 'R'\nstart = ''\nend = ''\n\
+             start_column = '{id}'\nend_column = '{id}'\ncolumns = {{ {ignored} }}"
+        );
+        text(&mapping, &format!("--mapping @f {}", sample("").display()))
+            .await
+            .unwrap()
+    };
+    for (id, others) in [("hash", ["decimal", "small"]), ("decimal", ["hash", "small"])] {
+        let loaded = load(id, others).await;
+        assert_eq!(
+            loaded.graph[..2],
+            [format!(r#"{id}="1""#), format!(r#"{id}="{}""#, u64::MAX)]
+        );
+        assert_eq!(loaded.ends, [format!("{0}>{0}", u64::MAX), "1>1".to_owned()]);
+    }
+    assert_eq!(
+        load("small", ["hash", "decimal"]).await.graph[..2],
+        ["small=1", "small=2"]
+    );
+}
+
+#[tokio::test]
 async fn each_element_of_a_list_of_labels_is_one_label() {
     assert_eq!(written("@labels.parquet").await.graph, ["A;B+C id=1"]);
 }

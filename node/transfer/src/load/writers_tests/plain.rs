@@ -2,17 +2,6 @@
 
 use super::*;
 
-async fn of_files(contents: &[(&str, &str)], command: &str) -> Result<Loaded, String> {
-    load_in(files(contents).path(), command).await
-}
-
-/// Returns the graph as one text, or the error.
-async fn outcome(content: &str, command: &str) -> String {
-    text(content, command)
-        .await
-        .map_or_else(|error| error, |loaded| loaded.graph.join("; "))
-}
-
 #[tokio::test]
 async fn an_edge_list_creates_its_nodes() {
     for (content, expected) in [
@@ -83,6 +72,59 @@ async fn a_word_for_a_missing_value_is_named_if_it_prevents_a_type() {
     let table = "id,age\n1,NA\n2,30\n";
     text(table, "@f").await.unwrap().assert_says(&["--null 'NA'"]);
     assert_eq!(outcome(table, "@f --null NA").await, "Node age=30 id=2; Node id=1");
+}
+
+#[tokio::test]
+async fn a_value_that_turns_numbers_or_dates_into_strings_is_named() {
+    for (values, expected) in [
+        (
+            ["5", "1,234.50"],
+            r#"the value "1,234.50"; to convert it, write v:float"#,
+        ),
+        (
+            ["15.07.2022", "16.07.2022"],
+            "write v:date in the header, and see --date-format",
+        ),
+        (["7/15/22", "7/16/22"], "--date-format"),
+        (["#DIV/0!", "5"], "--null '#DIV/0!'"),
+        (["2024-01-02", "2024-01-02T10:00"], r#"the value "2024-01-02T10:00""#),
+    ] {
+        column("v", &values, "--guess-types")
+            .await
+            .unwrap()
+            .assert_says(&[expected]);
+    }
+    let titles = column("v", &["1984", "Emma", "Ulysses"], "--guess-types").await;
+    assert_eq!(titles.unwrap().said, "");
+}
+
+#[tokio::test]
+async fn short_rows_are_filled_on_request() {
+    let table = "id,name,taxon\n1,a,9\n2,b\n";
+    assert!(
+        outcome(table, "@f")
+            .await
+            .contains("f:3: 2 fields where the header has 3 (--fill-short-rows")
+    );
+    let filled = outcome(table, "@f --fill-short-rows").await;
+    assert_eq!(filled, r#"Node id=1 name="a" taxon=9; Node id=2 name="b""#);
+}
+
+#[tokio::test]
+async fn each_end_may_have_its_own_table_of_nodes() {
+    let tables = [
+        ("p", "id,name\n1,Ada\n"),
+        ("m", "id,film\n1,Up\n"),
+        ("r", "source,target\n1,1\n"),
+    ];
+    let command = "--nodes @p=Person --nodes @m=Movie --relationships @r=SAW --start-label Person --end-label";
+    let loaded = of_files(&tables, &format!("{command} Movie")).await;
+    assert_eq!(loaded.unwrap().ends, ["1>Up"]);
+    let refused = of_files(&tables, &format!("{command} Film")).await.unwrap_err();
+    assert!(refused.contains("m: the table has neither the label"), "{refused}");
+    let tables = [("p", "id:ID\n1\n"), ("r", "1 1\n")];
+    let refused = of_files(&tables, "--nodes @p=A --edge-list @r --start-label A --end-label B").await;
+    assert!(refused.unwrap_err().contains(":ID(Label)"));
 }
 
 #[tokio::test]
@@ -240,6 +282,8 @@ fn a_guessed_type_fits_every_value() {
         ("2024-02-29 10:00:00", "localdatetime"),
         ("2024-02-29T10:00:00Z", "datetime"),
         ("1\ninf\nNaN\n3.2e-120", "float"),
+        ("1e-300\n0.123456789012345678\n1.7976931348623157e+308", "float"),
+        ("1e+999", "string"),
         ("inf\nNaN", "string"),
         ("1\nNA", "string"),
         ("2023-02-29", "string"),
@@ -294,10 +338,10 @@ async fn json_lines_keep_their_types_and_their_late_keys() {
 
 #[tokio::test]
 async fn a_refusal_names_its_cause() {
+    let tar = format!("{:\0<257}ustar\0", "edges.txt");
     for (content, command, expected) in [
         ("a b\nNew York c\n", "--edge-list @f", "f:2: column \"weight\""),
         ("1\t2\t3\n1\t\t3\n", "--edge-list @f", "f:2: the id is empty"),
-        ("# a\r1 2\r", "--edge-list @f", "a carriage return"),
         ("New York Oslo {}\n", "--edge-list @f", "f:1: the line is not two ids"),
         ("a,b\n1,2\n", "--relationships @f", "--start-column"),
         (":ID\n1\n", "@f --id-column a", "apply only to tables of nodes"),
@@ -315,6 +359,19 @@ async fn a_refusal_names_its_cause() {
         ("// movies\nCREATE (:A)\n", "@f", "a Cypher script"),
         ("graph [\n", "@f", "is GML"),
         ("*Vertices 3\n", "@f", "Pajek"),
+        (&tar, "--nodes @f", "a tar archive"),
+        (
+            "SQLite format 3\0\x10\0\x01\x01\0@  \0",
+            "--edge-list @f",
+            "the file is binary",
+        ),
+        (
+            ":ID\n1\n",
+            "@f --start-label A --end-label B",
+            "apply only to tables of relationships",
+        ),
+        ("{\"id\":1}\n", "@f --trim-strings", "apply only to CSV"),
+        ("Towns\nid,name\n", "--nodes @f", "use --skip-lines"),
         ("ARROW1\0\0", "@f", "Arrow"),
         ("", "s3://bucket/x.parquet", "only local files"),
     ] {

@@ -27,12 +27,14 @@ async fn the_csv_of_postgresql_gives_its_values() {
 #[tokio::test]
 async fn the_csv_of_duckdb_and_spark_gives_its_values_or_a_warning() {
     let node = |padded| {
-        format!(r#"d=["2024-01-02"] i=[80,null] id="1" padded="{padded}" {STRINGS} took=Duration(P14M3DT14706.5S)"#)
+        let strings = format!(r#"empty="" i=[80,null] id="1" padded="{padded}" {STRINGS}"#);
+        format!(r#"d=["2024-01-02"] {strings} took=Duration(P14M3DT14706.5S)"#)
     };
-    let trimmed = written("@duckdb.csv").await;
-    assert_eq!(trimmed.graph, [node("x")]);
-    trimmed.assert_says(&["--keep-spaces: padded", r#"column "empty": "" creates no property"#]);
+    let kept = written("@duckdb.csv").await;
+    assert_eq!(kept.graph, [node(" x ")]);
+    kept.assert_says(&[r#"column "padded": the spaces around strings are kept unless you add --trim-strings"#]);
     assert_eq!(written("@duckdb.csv --keep-spaces").await.graph, [node(" x ")]);
+    assert_eq!(written("@duckdb.csv --trim-strings").await.graph, [node("x")]);
 
     let spark = written("@spark.csv").await;
     assert_eq!(spark.graph, [r#"id="1" path="a\\\\b,c" s=["a","b c",null]"#]);
@@ -119,6 +121,35 @@ async fn a_value_that_may_be_changed_is_named() {
     }
     let exact = r#"[-9223372036854775808, " 18446744073709551616", 0.18446744073709551616]"#;
     assert_eq!(column("v:json", &[exact], "").await.unwrap().said, "");
+}
+
+#[tokio::test]
+async fn strings_are_loaded_as_they_are_written() {
+    for (content, options, expected) in [
+        (
+            "id,s,n\n 1 ,  indented , 2 \n , , \n",
+            "",
+            r#"Node id=1 n=2 s="  indented ""#,
+        ),
+        (
+            "id,s\n1,  indented \n",
+            " --trim-strings --quote none",
+            r#"Node id=1 s="indented""#,
+        ),
+        ("id, s\n1, \"a, b\"\n", "", r#"Node id=1 s="a, b""#),
+        ("id,s,n:int,t\n1,\"\",\"\",\n", "", r#"Node id=1 s="""#),
+        ("id,s\n\"1\",\"\"\n", "", r#"Node id=1 s="""#),
+        ("\"id\",\"s\"\n1,\"\"\n", "", r#"Node id=1 s="""#),
+        ("\"id\",\"s\"\n\"1\",\"\"\n", "", "Node id=1"),
+        ("id,s\n1,\"\"\n", " --null=", "Node id=1"),
+    ] {
+        assert_eq!(outcome(content, &format!("@f{options}")).await, expected, "{content:?}");
+    }
+    let edges = outcome("1,1,  a \n1, 1,\"\"\n", "--edge-list @f").await;
+    assert_eq!(
+        edges,
+        r#"Node id=1; -RELATED-> column_3="  a "; -RELATED-> column_3="""#
+    );
 }
 
 #[tokio::test]

@@ -1,0 +1,151 @@
+//! Finds the columns that hold the ends of relationships, from their names and from the first rows. Pure.
+//!
+//! A wrong choice loads a wrong graph without an error, so any doubt leaves the choice to the user.
+
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
+use csv::StringRecord;
+use regex::Regex;
+
+use super::roles::{first_named, simplified};
+use crate::load::field::{Decimal, is_usual_null};
+use crate::load::table::Header;
+
+/// The usual names of ends, as [`simplified`] gives them.
+const PAIRS: [[&str; 2]; 15] = [
+    ["source", "target"],
+    ["src", "dst"],
+    ["source", "destination"],
+    ["src", "dest"],
+    ["head", "tail"],
+    ["node1", "node2"],
+    ["id1", "id2"],
+    ["sender", "receiver"],
+    ["sender", "recipient"],
+    ["caller", "callee"],
+    ["payer", "payee"],
+    ["follower", "followee"],
+    ["subject", "object"],
+    ["from", "to"],
+    ["start", "end"],
+];
+/// `source_id` and `FromNodeId` name ends too. A pair with an earlier suffix is preferred.
+const SUFFIXES: [&str; 5] = ["id", "nodeid", "node", "", "address"];
+/// The usual names of a column that identifies a row.
+const ROW_IDS: [&str; 4] = ["id", "key", "index", "hash"];
+/// In fewer rows than these, it is no surprise that an end never repeats.
+const ROWS_FOR_UNIQUENESS: usize = 10;
+
+/// Returns the pairs of columns that have usual names and the best suffix.
+pub(in crate::load) fn named_pairs(header: &Header) -> Vec<[usize; 2]> {
+    let names = Vec::from_iter(header.iter().map(simplified));
+    let with_suffix = |suffix: &str| {
+        let find = |end: &str| names.iter().position(|name| name.strip_prefix(end) == Some(suffix));
+        Vec::from_iter(PAIRS.iter().filter_map(|[start, end]| Some([find(start)?, find(end)?])))
+    };
+    let mut pairs = SUFFIXES.into_iter().map(with_suffix);
+    pairs.find(|pairs| !pairs.is_empty()).unwrap_or_default()
+}
+
+/// Returns the ends of a table, or none if they are in doubt. Those of an edge list may have any names.
+pub(super) fn of(header: &Header, rows: &[StringRecord], is_edge_list: bool) -> Option<[usize; 2]> {
+    let first = first_named(header)?;
+    let name = |column: usize| simplified(&header[column]);
+    // `from` and `start` also begin periods of time.
+    let (periods, others): (Vec<_>, Vec<_>) = named_pairs(header)
+        .into_iter()
+        .partition(|[start, _]| matches!(name(*start).as_str(), "from" | "start"));
+    if !others.is_empty() {
+        return (others.len() == 1).then(|| others[0]);
+    }
+    if let Some(&[start, end]) = periods.first() {
+        let kind = Values::of(rows, start).kind;
+        if start.max(end) == first + 1 || kind != Kind::Time {
+            // Numbers may be times too. An edge list has no nodes against which a wrong choice would fail.
+            let may_be_times = is_edge_list && name(start) == "start" && kind == Kind::Number && start > first + 1;
+            return (!may_be_times).then_some([start, end]);
+        }
+    }
+    let is_clear = match header.iter().filter(|name| !name.is_empty()).count() {
+        0 | 1 => false,
+        2 => true,
+        _ => !is_row_id(&header[first]) && !have_rivals(rows, first, header.len()),
+    };
+    (is_edge_list && is_clear).then_some([first, first + 1])
+}
+
+fn is_row_id(column: &str) -> bool {
+    ROW_IDS.contains(&simplified(column).as_str()) || names_the_relationship(column)
+}
+
+/// Returns whether a column is the relationship's own id, as `edge_id` is.
+pub(in crate::load) fn names_the_relationship(column: &str) -> bool {
+    let name = simplified(column);
+    let stem = name.strip_suffix("id").unwrap_or_default();
+    column == "_key" || ["edge", "rel", "relation", "relationship", "link"].contains(&stem)
+}
+
+/// Returns whether the values make other columns as likely to be the ends as the first two.
+fn have_rivals(rows: &[StringRecord], first: usize, width: usize) -> bool {
+    let columns = Vec::from_iter((first..width).map(|column| Values::of(rows, column)));
+    let shared = columns[0].shared_with(&columns[1]);
+    let may_number_rows = columns[0].distinct.len() == rows.len();
+    let is_rival = |pair: &[Values]| match (pair[0].kind, pair[1].kind) {
+        (Kind::Text, Kind::Text) => pair[0].shared_with(&pair[1]) >= shared,
+        (Kind::Number, Kind::Number) if may_number_rows => {
+            rows.len() >= ROWS_FOR_UNIQUENESS || pair[0].shared_with(&pair[1]) > shared
+        }
+        _ => false,
+    };
+    columns[..2].iter().any(|column| column.kind == Kind::Time) || columns[1..].windows(2).any(is_rival)
+}
+
+/// Returns whether the second column seems to hold predicates: few words that never occur in the columns beside it.
+pub(in crate::load) fn are_triples(rows: &[StringRecord]) -> bool {
+    let [subjects, middle, objects] = [0, 1, 2].map(|column| Values::of(rows, column));
+    let are_few_words = middle.kind == Kind::Text && middle.distinct.len() <= objects.distinct.len();
+    let are_apart = middle.shared_with(&subjects) + middle.shared_with(&objects) == 0;
+    let has_repeats = middle.distinct.len() < rows.len();
+    are_few_words && are_apart && (objects.shared_with(&subjects) > 0 || objects.kind == Kind::Text && has_repeats)
+}
+
+/// The values that a column has in the first rows.
+struct Values<'a> {
+    distinct: BTreeSet<&'a str>,
+    /// The kind of the first value.
+    kind: Kind,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Kind {
+    /// A number without a fraction.
+    Number,
+    Time,
+    Text,
+    /// A fraction, or no value at all.
+    Other,
+}
+
+impl<'a> Values<'a> {
+    fn of(rows: &'a [StringRecord], column: usize) -> Self {
+        static TIME: LazyLock<Regex> = LazyLock::new(|| {
+            let pattern = r"^(\d{4}[-/]\d\d?[-/]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4}|\d\d?:\d\d(:\d\d(\.\d+)?)?)([T ]|$)";
+            Regex::new(pattern).expect("the pattern is valid")
+        });
+        let texts = rows.iter().filter_map(|row| row.get(column));
+        let texts = texts.filter(|text| !text.is_empty() && !is_usual_null(text));
+        let kind = match texts.clone().next() {
+            Some(text) if text.bytes().all(|byte| byte.is_ascii_digit()) => Kind::Number,
+            Some(text) if TIME.is_match(text) => Kind::Time,
+            Some(text) if !Decimal::is_number(text) => Kind::Text,
+            Some(_) | None => Kind::Other,
+        };
+        let distinct = texts.collect();
+        Values { distinct, kind }
+    }
+
+    fn shared_with(&self, other: &Values<'a>) -> usize {
+        self.distinct.intersection(&other.distinct).count()
+    }
+}

@@ -254,7 +254,9 @@ fn role(column: &str) -> Result<Role, LayoutError> {
         _ if let Err(unknown) = kind.parse::<ValueType>()
             && TaggedType::named(&format!("{kind}{{{options}}}")).is_none() =>
         {
-            let advice = format!("if the colon is part of the name, write {column}:string");
+            let advice = format!(
+                "if the colon is part of the name, write {column}:string; if the line is a title, use --skip-lines"
+            );
             return Err(column_error(column, &format!("{unknown}; {advice}")));
         }
         _ => property(name, column_type(column, &format!("{kind}{{{options}}}"))?),

@@ -371,6 +371,7 @@ async fn a_refusal_names_its_cause() {
             "apply only to tables of relationships",
         ),
         ("{\"id\":1}\n", "@f --trim-strings", "apply only to CSV"),
+        ("# Exported: 2024\nid,name\n", "--nodes @f", "use --skip-lines"),
         ("Towns\nid,name\n", "--nodes @f", "use --skip-lines"),
         ("ARROW1\0\0", "@f", "Arrow"),
         ("", "s3://bucket/x.parquet", "only local files"),

@@ -207,6 +207,64 @@ def apoc_statement(random: Random) -> str:
     return f'apoc.date.convertFormat("{text}", "{part.pattern}", "{target}")'
 
 
+def loose_parts(random: Random, moment: datetime) -> list[Part]:
+    """Returns any few fields of a moment. They seldom determine a date or a time."""
+    week_year, week = week_of(moment)
+    parts = [
+        Part("yyyy", f"{moment.year:04}"),
+        Part("YYYY", f"{week_year:04}"),
+        random.choice([number(random, "M", moment.month), name(random, "M", MONTHS[moment.month - 1])]),
+        number(random, "d", moment.day),
+        number(random, "D", moment.timetuple().tm_yday),
+        number(random, "w", week),
+        name(random, "E", WEEKDAYS[moment.weekday()]),
+        number(random, "H", moment.hour),
+        number(random, "h", moment.hour % 12 or 12),
+        Part("a", "AM" if moment.hour < 12 else "PM"),
+        number(random, "m", moment.minute),
+        number(random, "s", moment.second),
+        Part("SSS", f"{moment.microsecond // 1000:03}"),
+    ]
+    return random.sample(parts, random.randint(1, 6))
+
+
+def answers_beyond_neo4j(read: set[str], wanted: set[str]) -> bool:
+    """Returns whether convertFormat may write letters that Neo4j refuses, after it has read these."""
+    has_date = any(read >= set(letters) for letters in ("yMd", "yD", "YwE"))
+    has_hour = "H" in read or read >= set("ha")
+    has_time = has_hour and ("s" not in read or "m" in read) and ("S" not in read or "s" in read)
+    names_period = read in [set(letters) for letters in ("y", "yM", "Y", "Yw")] or (has_date and not read & set("HhamsS"))
+    derived = (set() if has_date else set("y")) | (set() if has_time else set("ha"))
+    return bool(wanted & derived) or (names_period and not wanted <= read)
+
+
+def pair_statement(random: Random) -> str:
+    """Returns a statement that reads a text by one pattern, and writes it by another."""
+    function = random.choice(["convertFormat"] * 3 + ["fields", "parse", "toZonedTemporal"])
+    moment = random_moment(random)
+    parts = loose_parts(random, moment)
+    letters = {part.pattern[0] for part in parts}
+    others = [part for part in loose_parts(random, moment) if part.pattern[0] in letters or random.random() < 0.2]
+    targets = [*random.sample(parts, 1), *others]
+    source = joined(random, parts, ["-", "/", " "])
+    target = joined(random, targets, [".", " "]).pattern
+    arguments = f'"{source.text}", "{source.pattern}"'
+    if function == "convertFormat" and not answers_beyond_neo4j(letters, {part.pattern[0] for part in targets}):
+        return f'apoc.date.convertFormat({arguments}, "{target}")'
+    # Without a week, Y has another meaning in lenient reading than in Neo4j.
+    if function in ("convertFormat", "fields") or ("Y" in letters and "w" not in letters):
+        return f"apoc.date.fields({arguments})"
+    if function == "parse":
+        return f'apoc.date.format(apoc.date.parse("{source.text}", "ms", "{source.pattern}"), "ms", "{target}")'
+    return f'apoc.temporal.format(apoc.temporal.toZonedTemporal({arguments}), "{target}")'
+
+
+def random_pairs(statements: int) -> Case:
+    """Returns statements with pairs of patterns, for Neo4j 5.26. They are the same for the same number."""
+    random = Random(1)
+    return [f":try RETURN {pair_statement(random)} AS v" for _ in range(statements)]
+
+
 def random_case(statements: int) -> Case:
     """Returns statements with APOC's functions, for Neo4j 5.26. They are the same for the same number."""
     random = Random(1)

@@ -28,6 +28,8 @@ def write_random_cases(address: str, file: Path) -> None:
         has_apoc = database.has_apoc()
     dates = date_patterns.random_case if has_apoc else date_patterns.random_case_2026
     cases = [batches.random_case(RANDOM_BATCHES, has_apoc), dates(RANDOM_DATES)]
+    if has_apoc:
+        cases.append(date_patterns.random_pairs(RANDOM_DATES))
     file.write_text("\n\n".join("\n".join(case) for case in cases) + "\n", encoding="utf-8")
 
 

@@ -94,6 +94,18 @@
 :try RETURN apoc.temporal.format(date('2021-01-03'), 'date_time') AS v
 :try RETURN apoc.temporal.format(date('2021-01-03'), 'strict_date') AS v
 
+// Fields that determine no date are written as they were read.
+:try RETURN apoc.date.convertFormat('Monday', 'EEEE', 'EEE') AS v
+:try RETURN apoc.date.convertFormat('2021-08-09', 'YYYY-MM-DD', 'DD.MM.YYYY') AS v
+:try RETURN apoc.date.convertFormat('2021-12-30', 'YYYY-MM-dd', 'dd.MM.YYYY') AS v
+:try RETURN apoc.date.convertFormat('2021-08-09', 'YYYY-MM-DD', 'yyyy-MM-dd') AS v
+:try RETURN apoc.date.convertFormat('2021-08-09', 'yyyy-mm-dd', 'yyyy-MM-dd') AS v
+:try RETURN apoc.date.convertFormat('2021-08-09', 'YYYY-MM-DD', 'iso_instant') AS v
+:try RETURN apoc.date.convertFormat('2021-08-09 03:15', 'yyyy-MM-dd hh:mm', 'HH:mm') AS v
+:try RETURN apoc.date.convertFormat('15:04', 'HH:mm', 'yyyy HH') AS v
+:try RETURN apoc.date.convertFormat('Feb 29', 'MMM d', 'MM-dd') AS v
+:try RETURN apoc.date.fields('02-29', 'MM-dd') AS v
+
 // These differ from Neo4j.
 :try RETURN apoc.temporal.format(datetime('2021-01-03T04:05:06.0789+01:00[Europe/Paris]'), 'week_date') AS v
 :try RETURN apoc.date.convertFormat('2020-03', 'yyyy-MM', 'dd.MM.yyyy HH:mm') AS v

@@ -41,10 +41,6 @@ fn as_failure(error: Error) -> Error {
     failure(error.to_string())
 }
 
-fn format(moment: &Moment, pattern: &str) -> Result<String> {
-    pattern::format(moment, pattern, Dialect::Apoc).map_err(as_failure)
-}
-
 fn zone_named(name: &str) -> Result<Zone> {
     pattern::zone_of_argument(name).map_err(as_failure)
 }
@@ -65,10 +61,25 @@ fn convert_format(arguments: &Arguments) -> Result<Datum> {
     let pattern = or_default(arguments.text(1));
     let parsed = pattern::parse_strictly(text, pattern, Dialect::Apoc).map_err(as_failure)?;
     let parsed = parsed.ok_or_else(|| misfit(text, pattern))?;
-    // If the new format needs a part that the text lacks, that part has its first value.
-    let converted =
-        format(&parsed.moment(), arguments.text(2)).or_else(|_| format(&parsed.first_moment(), arguments.text(2)));
-    Ok(converted?.into())
+    let converted = pattern::rewrite(&parsed, arguments.text(2));
+    converted.map(Datum::from).map_err(|error| {
+        failure(format!(
+            "{} in the format {} cannot be converted: {error}{}",
+            quoted(text),
+            quoted(pattern),
+            hint_about_letters(pattern)
+        ))
+    })
+}
+
+/// Returns an explanation of the letters that people often write for the year, the month and the day.
+fn hint_about_letters(pattern: &str) -> &'static str {
+    let lacks_month = pattern.contains('m') && pattern.contains('d') && !pattern.contains('M');
+    if pattern.contains(['Y', 'D']) || lacks_month {
+        "; a date is yyyy-MM-dd, whereas Y is the year of a week, D the day of the year, and m the minute"
+    } else {
+        ""
+    }
 }
 
 fn fields(arguments: &Arguments) -> Result<Datum> {
@@ -81,8 +92,8 @@ fn fields(arguments: &Arguments) -> Result<Datum> {
     let names = ["years", "months", "days", "weekdays", "hours", "minutes", "seconds"];
     let known = names.into_iter().zip(parsed.known_fields());
     let mut fields = Map::from_iter(known.filter_map(|(name, value)| Some((name.to_owned(), Datum::Integer(value?)))));
-    let zone = parsed.first_moment().zone.and_then(|zone| zone.name);
-    fields.insert("zoneid".to_owned(), zone.as_deref().unwrap_or("UTC").into());
+    let zone = parsed.moment().zone.as_ref().and_then(|zone| zone.name.as_deref());
+    fields.insert("zoneid".to_owned(), zone.unwrap_or("UTC").into());
     Ok(fields.into())
 }
 
@@ -119,7 +130,7 @@ fn parse_zoned(arguments: &Arguments) -> Result<Datum> {
     };
     let instant = match parse(arguments, pattern, &zone) {
         Ok(instant) => instant,
-        Err(error) => strictly().ok_or(error)?.first_instant(&zone),
+        Err(error) => strictly().and_then(|parsed| parsed.first_instant(&zone)).ok_or(error)?,
     };
     Ok(Moment::at(instant, Some(&zone))?.into_value(Form::DateTime)?.into())
 }
@@ -156,5 +167,6 @@ fn format_temporal(arguments: &Arguments) -> Result<Datum> {
         }
         other => Moment::of(other).ok_or_else(refusal)?.1,
     };
-    Ok(format(&moment, arguments.text(1))?.into())
+    let text = pattern::format(&moment, arguments.text(1), Dialect::Apoc);
+    Ok(text.map_err(as_failure)?.into())
 }

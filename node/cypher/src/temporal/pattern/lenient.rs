@@ -26,7 +26,7 @@ const YEARS_BACK: i64 = 80;
 pub fn parse(text: &str, pattern: &str, zone: &Zone, now: i128) -> Result<Option<i128>> {
     let Pattern { tokens, is_named, .. } = Pattern::new(pattern, Dialect::Simple)?;
     if is_named {
-        return Ok(strict::parse(text, pattern, Dialect::Apoc)?.map(|parsed| parsed.first_instant(zone)));
+        return Ok(strict::parse(text, pattern, Dialect::Apoc)?.and_then(|parsed| parsed.first_instant(zone)));
     }
     let mut reader = Reader {
         text: Scanner { rest: text },

@@ -7,6 +7,7 @@ pub mod duration;
 mod lenient;
 mod named;
 mod parsed;
+mod rewrite;
 mod scanner;
 mod strict;
 mod tokens;
@@ -14,6 +15,7 @@ mod write;
 mod zone;
 
 pub use lenient::parse as parse_leniently;
+pub use rewrite::rewrite;
 pub use strict::parse as parse_strictly;
 pub use tokens::Dialect;
 pub use write::{format, format_duration, format_instant};

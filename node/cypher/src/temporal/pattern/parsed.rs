@@ -124,13 +124,13 @@ pub struct Fields {
 pub struct Parsed {
     /// It has a date or a time only if the text determines it. Its zone has the offset that applies to the text.
     moment: Moment,
-    /// The first day and the first nanosecond that the text can mean. Missing fields are those of the beginning of 1970.
-    first_date: i64,
+    /// The first day and the first nanosecond that the text can mean. Missing fields are those of the beginning of 1970, so
+    /// 29 February without a year has no first day.
+    first_date: Option<i64>,
     first_time: i64,
     /// The text has fields of a time that do not determine one, such as `hh:mm` without `a`.
     has_partial_time: bool,
-    /// The values of [`PLAIN_FIELDS`] that the text has.
-    plain_fields: [Option<i64>; PLAIN_FIELDS.len()],
+    fields: Fields,
 }
 
 impl Fields {
@@ -140,7 +140,7 @@ impl Fields {
         (*self.values[field as usize].get_or_insert(value) == value).then_some(())
     }
 
-    fn get(&self, field: Field) -> Option<i64> {
+    pub(super) fn get(&self, field: Field) -> Option<i64> {
         self.values[field as usize]
     }
 
@@ -151,9 +151,9 @@ impl Fields {
             return None;
         }
         self.merge_synonyms()?;
-        let first_date = self.first_date(rounding)?;
+        let first_date = self.first_date(rounding);
         let has_date = self.has_date();
-        if has_date && !self.agrees_with(first_date) {
+        if has_date && !self.agrees_with(first_date?) {
             return None;
         }
         let clock = [Field::Hour, Field::Minute, Field::Second, Field::Nanosecond].map(|field| self.get(field));
@@ -165,38 +165,34 @@ impl Fields {
             return None;
         }
         let halves = [Field::HalfOfDay, Field::HourOfHalf].map(|field| self.get(field));
-        let first_date = first_date + time / DAY;
+        let first_date = first_date.map(|date| date + time / DAY);
+        let date = first_date.filter(|_| has_date);
         let first_time = time % DAY;
         if has_time && !self.agrees_with_hour(hour % 24) {
             return None;
         }
         let offset = self.get(Field::Offset).map(|offset| offset as i32);
-        let local_seconds = first_date * (DAY / SECOND) + first_time / SECOND;
-        let plain_fields = PLAIN_FIELDS.map(|field| self.get(field));
-        let zone = match self.zone {
+        let local_seconds = date.map(|date| date * (DAY / SECOND) + first_time / SECOND);
+        let zone = match self.zone.take() {
             // An offset decides the instant, even if the zone has another one.
             Some(zone) => Some(Zone {
-                offset: offset.unwrap_or_else(|| {
-                    if has_date {
-                        zone.offset_of(local_seconds)
-                    } else {
-                        zone.offset
-                    }
-                }),
+                offset: offset
+                    .or_else(|| local_seconds.map(|seconds| zone.offset_of(seconds)))
+                    .unwrap_or(zone.offset),
                 name: zone.name,
             }),
             None => offset.map(Zone::fixed),
         };
         Some(Parsed {
             moment: Moment {
-                date: has_date.then_some(first_date),
+                date,
                 time: has_time.then_some(first_time),
                 zone,
             },
             first_date,
             first_time,
             has_partial_time: !has_time && clock.iter().chain(&halves).any(Option::is_some),
-            plain_fields,
+            fields: self,
         })
     }
 
@@ -243,6 +239,21 @@ impl Fields {
             || self.has(&[Field::IsoWeekYear, Field::IsoWeek, Field::Weekday])
     }
 
+    /// Returns whether the fields name a year, or a month or a week of a year, and nothing smaller.
+    fn is_period_of_days(&self) -> bool {
+        const PERIODS: [&[Field]; 6] = [
+            &[Field::Year],
+            &[Field::Year, Field::Month],
+            &[Field::WeekYear],
+            &[Field::WeekYear, Field::Week],
+            &[Field::IsoWeekYear],
+            &[Field::IsoWeekYear, Field::IsoWeek],
+        ];
+        let from_year_to_time = &self.values[Field::Year as usize..Field::Offset as usize];
+        let count = from_year_to_time.iter().flatten().count();
+        PERIODS.iter().any(|period| period.len() == count && self.has(period))
+    }
+
     /// Returns the first day that the fields can mean. A day or a week that does not exist becomes the last one that does.
     fn first_date(&mut self, rounding: Rounding) -> Option<i64> {
         let year = self.get(Field::Year).or(self.get(Field::WeekYear)).unwrap_or(1970);
@@ -275,7 +286,6 @@ impl Fields {
         let day = self.get(Field::Day).unwrap_or(1);
         let length = first_of_month(year, month + 1) - first_of_month(year, month);
         if day > length {
-            // Without a year, 29 February cannot be told from a mistake.
             (rounding != Rounding::None && self.has_day_of_month()).then_some(())?;
             self.values[Field::Day as usize] = Some(length);
         }
@@ -312,25 +322,27 @@ impl Fields {
 impl Parsed {
     pub(super) fn of_moment(moment: Moment) -> Self {
         Parsed {
-            first_date: moment.date.unwrap_or(0),
+            first_date: Some(moment.date.unwrap_or(0)),
             first_time: moment.time.unwrap_or(0),
             has_partial_time: false,
-            plain_fields: Default::default(),
+            fields: Fields::default(),
             moment,
         }
     }
 
-    /// Returns the parts that the text determines. A zone whose offset depends on a missing date is left out.
-    pub fn moment(&self) -> Moment {
-        Moment {
-            zone: self.moment.zone.clone().filter(Zone::has_offset),
-            ..self.moment.clone()
-        }
+    /// Returns the parts that the text determines. The zone has no offset if that depends on a missing date.
+    pub fn moment(&self) -> &Moment {
+        &self.moment
+    }
+
+    /// Returns the fields as they were read, with those that their synonyms give.
+    pub(super) fn fields(&self) -> &Fields {
+        &self.fields
     }
 
     /// Returns the year, month, day, weekday, hour, minute and second, as far as the text determines them.
     pub fn known_fields(&self) -> [Option<i64>; PLAIN_FIELDS.len()] {
-        let mut fields = self.plain_fields;
+        let mut fields = PLAIN_FIELDS.map(|field| self.fields.get(field));
         if let Some(date) = self.moment.date {
             let Civil { year, month, day } = Civil::of(date);
             fields[..4].copy_from_slice(&[year, month, day, weekday(date)].map(Some));
@@ -341,29 +353,35 @@ impl Parsed {
         fields
     }
 
-    /// Returns the first moment that the text can mean.
-    pub fn first_moment(&self) -> Moment {
-        let local_seconds = self.first_date * (DAY / SECOND) + self.first_time / SECOND;
+    /// Returns the moment that the text names, or the beginning of the year, month, week or day that it names.
+    pub(super) fn beginning(&self) -> Option<Moment> {
+        let has_whole_date = self.moment.date.is_some() && !self.has_partial_time;
+        self.first_moment()
+            .filter(|_| has_whole_date || self.fields.is_period_of_days())
+    }
+
+    fn first_moment(&self) -> Option<Moment> {
+        let local_seconds = self.first_date? * (DAY / SECOND) + self.first_time / SECOND;
         let mut zone = self.moment.zone.clone();
         if let Some(zone) = zone.as_mut().filter(|zone| !zone.has_offset()) {
             zone.offset = zone.offset_of(local_seconds);
         }
-        Moment {
-            date: Some(self.first_date),
+        Some(Moment {
+            date: self.first_date,
             time: Some(self.first_time),
             zone,
-        }
+        })
     }
 
     /// Returns the first instant that the text can mean, in nanoseconds since the epoch. `zone` applies if it names none.
-    pub fn first_instant(&self, zone: &Zone) -> i128 {
-        let moment = self.first_moment();
+    pub fn first_instant(&self, zone: &Zone) -> Option<i128> {
+        let moment = self.first_moment()?;
         let local_seconds = moment.local().div_euclid(SECOND.into()) as i64;
         let offset = moment
             .zone
             .as_ref()
             .map_or_else(|| offset_in_simple(zone, local_seconds), |own| own.offset);
-        moment.local() - i128::from(offset) * i128::from(SECOND)
+        Some(moment.local() - i128::from(offset) * i128::from(SECOND))
     }
 
     /// Returns none if the text does not determine a value of this form. A date without a time has the time 00:00.

@@ -22,11 +22,27 @@ pub fn format_instant(instant: i128, zone: &Zone, pattern: &str) -> Result<Strin
 
 /// Writes a moment. Its zone must have the offset that is to be written.
 pub fn format(moment: &Moment, pattern: &str, dialect: Dialect) -> Result<String> {
-    let moment = if pattern.eq_ignore_ascii_case("iso_instant") {
+    let moment = if is_in_utc(pattern) {
         &Moment::at(instant_of(moment), Some(&Zone::UTC))?
     } else {
         moment
     };
+    format_fields(pattern, dialect, |letter, count, dialect| {
+        field(moment, letter, count, dialect)
+    })
+}
+
+/// Returns whether a pattern moves a moment to UTC before it writes the fields.
+pub(super) fn is_in_utc(pattern: &str) -> bool {
+    pattern.eq_ignore_ascii_case("iso_instant")
+}
+
+/// Writes a pattern with the text that `field` gives for each letter and its count.
+pub(super) fn format_fields(
+    pattern: &str,
+    dialect: Dialect,
+    field: impl Fn(char, usize, Dialect) -> Result<Option<String>>,
+) -> Result<String> {
     let Pattern { tokens, dialect, .. } = Pattern::new(pattern, dialect)?.without_own_letters()?;
     let mut text = String::new();
     // Each open optional section has its position in the text, and a flag that is true if it lacks a field.
@@ -40,7 +56,7 @@ pub fn format(moment: &Moment, pattern: &str, dialect: Dialect) -> Result<String
                     text.truncate(start);
                 }
             }
-            Token::Field(letter, count) => match (field(moment, letter, count, dialect)?, sections.last_mut()) {
+            Token::Field(letter, count) => match (field(letter, count, dialect)?, sections.last_mut()) {
                 (Some(written), _) => text += &written,
                 (None, Some((_, is_lacking))) => *is_lacking = true,
                 (None, None) => {
@@ -95,7 +111,7 @@ pub fn format_duration(duration: &Duration, pattern: &str) -> Result<String> {
 }
 
 /// Returns `None` if the value lacks the date, the time or the zone that the field needs.
-fn field(moment: &Moment, letter: char, count: usize, dialect: Dialect) -> Result<Option<String>> {
+pub(super) fn field(moment: &Moment, letter: char, count: usize, dialect: Dialect) -> Result<Option<String>> {
     match letter {
         'G' | 'y' | 'u' | 'Y' | 'Q' | 'q' | 'M' | 'L' | 'w' | 'W' | 'd' | 'D' | 'F' | 'E' | 'e' | 'c' | 'I' | 'J'
         | 'j' => Ok(moment.date.map(|date| date_field(date, letter, count, dialect))),

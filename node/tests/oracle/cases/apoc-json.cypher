@@ -250,3 +250,36 @@
 :try CALL apoc.export.csv.query("RETURN {name: 'x', id: 1} AS m, [{D: 1, c: 2}] AS l", null, {stream: true}) YIELD data RETURN data
 :params {"map": {"q": 1, "a": 2}}
 :try RETURN apoc.convert.toJson($map) AS v
+
+// Filters with operators that are words.
+:params {"json": "{\"all\":[\"a\",\"b\"],\"l\":[{\"id\":1,\"name\":\"ada\",\"tags\":[\"a\",\"b\"],\"o\":{\"a\":1}},{\"id\":2,\"name\":\"a\",\"tags\":[\"a\"],\"o\":{}},{\"id\":3,\"name\":\"\",\"tags\":[]},{\"id\":4,\"tags\":[1,\"c\"]}]}"}
+:try RETURN apoc.json.path($json, "$.l[?(@.tags contains 'b')].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.tags contains 1)].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.name contains 'd')].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.name contains 1)].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.o contains 'a')].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.tags CONTAINS @.name)].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.tags subsetof ['a', 'b', 1])].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.tags subsetof $.all)].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.tags anyof ['b', 'z'])].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.tags noneof ['b', 'z'])].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.tags size 2)].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.name size 3)].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.o size 1)].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.id size 1)].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.tags size 'a')].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.tags empty true)].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.tags empty false)].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.name empty true)].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.id empty false)].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.id IN [1, 3])].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.tags contains 'a' && !(@.tags size 1))].id") AS v
+:try RETURN apoc.json.path($json, "$.l[?(@.tags near 'a')].id") AS v
+
+// Numbers that are not finite.
+:try RETURN apoc.convert.fromJsonMap('{"a": NaN, "b": 1, "c": null, null: -Infinity, NaN: "NaN"}') AS v
+:try RETURN apoc.convert.fromJsonList('[null, Infinity, [null, NaN], +Infinity, "null", -Infinity, null]') AS v
+:try RETURN apoc.json.path('{"a": [null, NaN]}', '$.a[1]') AS v
+:try RETURN apoc.convert.fromJsonList('[nan]') AS v
+:try RETURN apoc.convert.fromJsonList('[-NaN]') AS v
+:try RETURN apoc.convert.fromJsonList('[NaNs]') AS v

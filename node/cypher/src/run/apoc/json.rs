@@ -3,9 +3,8 @@
 use kotoba_graph::id::EntityId;
 
 use super::java_text::{KeyOrder, json_bytes, json_string};
-use super::json_document::Document;
+use super::json_document::Documents;
 use super::json_path::JsonPath;
-use super::lenient_json::to_strict_json;
 use super::options::Config;
 use super::{failure, text_of};
 use crate::changes::Entity;
@@ -42,12 +41,13 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
 ];
 
 fn from_json(arguments: &Arguments, wanted: Kinds) -> Result<Datum> {
-    let strict = to_strict_json(arguments.text(0));
-    let document = match Document::parse_first(&strict, arguments.meter)? {
-        None => return Ok(Datum::Null),
-        Some((document, "")) => document,
-        Some(_) => return Err(failure("the text must be exactly one JSON value")),
+    let mut documents = Documents::new(arguments.text(0));
+    let Some(document) = documents.read(arguments.meter)? else {
+        return Ok(Datum::Null);
     };
+    if !documents.rest().is_empty() {
+        return Err(failure("the text must be exactly one JSON value"));
+    }
     let path = JsonPath::new(arguments.text(1), arguments.get(2))?;
     let value = path.select(document, arguments.meter)?;
     arguments.meter.check_value(value.converted_bytes())?;
@@ -61,10 +61,9 @@ async fn load_array(call: &Invocation<'_>) -> Result<()> {
     if call.arguments[0].is_null() {
         return Ok(());
     }
-    let text = read(call, &Map::new(), None).await;
-    let mut rest = &text?[..];
+    let mut documents = read(call, &Map::new(), None).await?;
     let path = path_of(&call.arguments[1..])?;
-    while let Some(selected) = next_document(call, &mut rest, &path).await? {
+    while let Some(selected) = next_document(call, &mut documents, &path).await? {
         match selected.as_elements() {
             objects @ [Datum::Map(_), ..] => {
                 for object in objects {
@@ -82,10 +81,9 @@ async fn load_objects(call: &Invocation<'_>) -> Result<()> {
     if call.arguments[0].is_null() {
         return Ok(());
     }
-    let text = read(call, call.arguments[1].as_entries(), call.arguments[2].as_str()).await;
-    let mut rest = &text?[..];
+    let mut documents = read(call, call.arguments[1].as_entries(), call.arguments[2].as_str()).await?;
     let path = path_of(&call.arguments[3..])?;
-    while let Some(selected) = next_document(call, &mut rest, &path).await? {
+    while let Some(selected) = next_document(call, &mut documents, &path).await? {
         match selected.as_elements() {
             objects @ ([] | [Datum::Map(_), ..]) => {
                 for object in objects {
@@ -98,7 +96,7 @@ async fn load_objects(call: &Invocation<'_>) -> Result<()> {
     Ok(())
 }
 
-async fn read(call: &Invocation<'_>, headers: &Map, payload: Option<&str>) -> Result<String> {
+async fn read(call: &Invocation<'_>, headers: &Map, payload: Option<&str>) -> Result<Documents> {
     let request = TextRequest {
         url: call.text(0)?.to_owned(),
         headers: headers
@@ -108,10 +106,11 @@ async fn read(call: &Invocation<'_>, headers: &Map, payload: Option<&str>) -> Re
         payload: payload.map(str::to_owned),
         max_bytes: call.context.meter.limit() / FILE_PART,
     };
-    match call.context.ask(Request::ReadText(Box::new(request))).await {
-        Reply::Text(text) => call.context.meter.check(text.len()).map(|()| text),
-        _ => unreachable!("the reply fits its request"),
-    }
+    let Reply::Text(text) = call.context.ask(Request::ReadText(Box::new(request))).await else {
+        unreachable!("the reply fits its request")
+    };
+    call.context.meter.check(text.len())?;
+    Ok(Documents::new(&text))
 }
 
 /// Returns the path of two arguments: its text, and the map with its options.
@@ -124,13 +123,14 @@ fn path_of(arguments: &[Datum]) -> Result<JsonPath<'_>> {
 }
 
 /// A file can hold several documents, for example one in each line.
-async fn next_document(call: &Invocation<'_>, rest: &mut &str, path: &JsonPath<'_>) -> Result<Option<Datum>> {
+async fn next_document(call: &Invocation<'_>, documents: &mut Documents, path: &JsonPath<'_>) -> Result<Option<Datum>> {
     let meter = &call.context.meter;
-    let Some((document, after)) = Document::parse_first(rest, meter)? else {
+    let bytes_before = documents.rest().len();
+    let Some(document) = documents.read(meter)? else {
         return Ok(None);
     };
-    call.context.work_on(rest.len() - after.len()).await;
-    *rest = after;
+    let bytes_read = bytes_before - documents.rest().len();
+    call.context.work_on(bytes_read).await;
     path.select(document, meter)?.charged(meter).map(Some)
 }
 

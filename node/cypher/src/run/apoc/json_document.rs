@@ -6,6 +6,7 @@ use std::fmt;
 use serde::de::{self, DeserializeSeed, MapAccess, SeqAccess, Visitor};
 
 use super::failure;
+use super::lenient_json::{StrictJson, to_strict_json};
 use crate::datum::{Datum, Map};
 use crate::error::Result;
 use crate::meter::Meter;
@@ -19,23 +20,59 @@ pub enum Document {
     Object(Vec<(String, Document)>),
 }
 
-impl Document {
-    /// Returns the first value of a text, and the text after it. Its depth is bounded by the parser.
-    pub fn parse_first<'t>(text: &'t str, meter: &Meter) -> Result<Option<(Self, &'t str)>> {
+/// Reads the values of a text in APOC's lenient JSON, one after the other.
+pub struct Documents {
+    json: StrictJson,
+    position: usize,
+    nulls_read: Cell<usize>,
+}
+
+impl Documents {
+    pub fn new(text: &str) -> Self {
+        Documents {
+            json: to_strict_json(text),
+            position: 0,
+            nulls_read: Cell::new(0),
+        }
+    }
+
+    /// Returns the text that has not been read yet.
+    pub fn rest(&self) -> &str {
+        self.json.text[self.position..].trim_start()
+    }
+
+    /// Returns the next value. Its depth is bounded by the parser.
+    pub fn read(&mut self, meter: &Meter) -> Result<Option<Document>> {
         let malformed = |error: serde_json::Error| failure(format!("the text is not valid JSON: {error}"));
+        let text = &self.json.text[self.position..];
         let mut values = serde_json::Deserializer::from_str(text).into_iter::<de::IgnoredAny>();
         if values.next().transpose().map_err(malformed)?.is_none() {
             return Ok(None);
         }
-        let (first, rest) = text.split_at(values.byte_offset());
+        let first = &text[..values.byte_offset()];
+        self.position += first.len();
         let bytes_left = Cell::new(meter.limit());
-        match Parsing(&bytes_left).deserialize(&mut serde_json::Deserializer::from_str(first)) {
-            Ok(value) => Ok(Some((value, rest.trim_start()))),
+        let parsing = Parsing {
+            documents: self,
+            bytes_left: &bytes_left,
+        };
+        match parsing.deserialize(&mut serde_json::Deserializer::from_str(first)) {
+            Ok(value) => Ok(Some(value)),
             Err(_) if bytes_left.get() == 0 => Err(meter.exceeded()),
             Err(error) => Err(malformed(error)),
         }
     }
 
+    /// Returns the value for which the next `null` of the strict text stands.
+    fn read_null(&self) -> Datum {
+        let before = self.nulls_read.replace(self.nulls_read.get() + 1);
+        let numbers = &self.json.numbers;
+        let found = numbers.binary_search_by_key(&before, |(nulls, _)| *nulls);
+        found.map_or(Datum::Null, |position| Datum::Float(numbers[position].1))
+    }
+}
+
+impl Document {
     /// Returns the elements of an array or the values of an object.
     pub fn children(&self) -> impl Iterator<Item = &Document> {
         let (elements, entries): (&[_], &[_]) = match self {
@@ -101,15 +138,19 @@ fn without_repeated_keys(mut entries: Vec<(String, Document)>) -> Vec<(String, D
 
 /// Builds a value, and fails when that has used up some bytes.
 #[derive(Clone, Copy)]
-struct Parsing<'a>(&'a Cell<usize>);
+struct Parsing<'a> {
+    documents: &'a Documents,
+    bytes_left: &'a Cell<usize>,
+}
 
 impl<'de> DeserializeSeed<'de> for Parsing<'_> {
     type Value = Document;
 
     fn deserialize<D: de::Deserializer<'de>>(self, input: D) -> Result<Document, D::Error> {
         let value = input.deserialize_any(self)?;
-        self.0.set(self.0.get().saturating_sub(value.own_bytes()));
-        if self.0.get() == 0 {
+        self.bytes_left
+            .set(self.bytes_left.get().saturating_sub(value.own_bytes()));
+        if self.bytes_left.get() == 0 {
             return Err(de::Error::custom("the value is too large"));
         }
         Ok(value)
@@ -124,7 +165,7 @@ impl<'de> Visitor<'de> for Parsing<'_> {
     }
 
     fn visit_unit<E>(self) -> Result<Document, E> {
-        Ok(Document::Scalar(Datum::Null))
+        Ok(Document::Scalar(self.documents.read_null()))
     }
 
     fn visit_bool<E>(self, value: bool) -> Result<Document, E> {

@@ -1,8 +1,16 @@
-//! Rewrites the lenient JSON that APOC reads as strict JSON. It has keys without quotes, single quotes, and comments.
+//! Rewrites the lenient JSON that APOC reads as strict JSON. It has keys without quotes, single quotes, comments, and the
+//! numbers `NaN` and `Infinity`.
+
+pub struct StrictJson {
+    pub text: String,
+    /// The numbers that strict JSON lacks. Each is written as `null`, and is listed with the count of the nulls before it.
+    pub numbers: Vec<(usize, f64)>,
+}
 
 /// Strict JSON is returned as it is. So is any other mistake, which the parser then reports.
-pub fn to_strict_json(text: &str) -> String {
-    let is_in_word = |c: char| c.is_alphanumeric() || "_$".contains(c);
+pub fn to_strict_json(text: &str) -> StrictJson {
+    let mut numbers = Vec::new();
+    let mut nulls = 0;
     let mut strict = String::with_capacity(text.len());
     let mut rest = text;
     while let Some(first) = rest.chars().next() {
@@ -14,9 +22,15 @@ pub fn to_strict_json(text: &str) -> String {
             strict.push(' ');
         } else if first == '"' || first == '\'' {
             rest = copy_string(&rest[1..], first, &mut strict);
+        } else if let Some((number, after)) = non_finite_number(rest) {
+            numbers.push((nulls, number));
+            nulls += 1;
+            strict.push_str("null");
+            rest = after;
         } else if is_in_word(first) {
             let (word, after) = rest.split_at(rest.find(|c| !is_in_word(c)).unwrap_or(rest.len()));
-            let quote = if after.trim_start().starts_with(':') { "\"" } else { "" };
+            let quote = if ends_key(after) { "\"" } else { "" };
+            nulls += usize::from(word == "null" && quote.is_empty());
             strict.extend([quote, word, quote]);
             rest = after;
         } else {
@@ -24,7 +38,28 @@ pub fn to_strict_json(text: &str) -> String {
             rest = &rest[first.len_utf8()..];
         }
     }
-    strict
+    StrictJson { text: strict, numbers }
+}
+
+fn is_in_word(character: char) -> bool {
+    character.is_alphanumeric() || "_$".contains(character)
+}
+
+fn ends_key(after: &str) -> bool {
+    after.trim_start().starts_with(':')
+}
+
+/// Returns the number with which a text begins, if it is not finite, and the text after it.
+fn non_finite_number(text: &str) -> Option<(f64, &str)> {
+    const NUMBERS: [(&str, f64); 4] = [
+        ("NaN", f64::NAN),
+        ("Infinity", f64::INFINITY),
+        ("+Infinity", f64::INFINITY),
+        ("-Infinity", f64::NEG_INFINITY),
+    ];
+    let (name, number) = NUMBERS.into_iter().find(|(name, _)| text.starts_with(name))?;
+    let after = &text[name.len()..];
+    (!after.starts_with(is_in_word) && !ends_key(after)).then_some((number, after))
 }
 
 /// Copies a string that has begun with this quote, and returns the text after it.

@@ -12,8 +12,7 @@ use super::notation::MALFORMED;
 use super::walk::{BYTES_PER_UNIT, Result, Stop, Walk, element};
 use crate::datum::Datum;
 use crate::function::Searcher;
-use crate::run::apoc::json_document::Document;
-use crate::run::apoc::lenient_json::to_strict_json;
+use crate::run::apoc::json_document::{Document, Documents};
 use crate::run::apoc::text_of;
 
 /// Parsing so many bytes of a list is one unit of work.
@@ -70,8 +69,8 @@ impl<'a> Condition<'a> {
                     other => self.matches(other, pattern),
                 }
             }
-            TestFunction::Custom(name, arguments) if let [value, list] = &arguments[..] => {
-                Ok(self.is_in(value, list)? == (name == "in"))
+            TestFunction::Custom(name, arguments) if let [left, right] = &arguments[..] => {
+                self.word_operator(name, left, right)
             }
             _ => Err(Stop::Refused(MALFORMED)),
         }
@@ -189,22 +188,47 @@ impl<'a> Condition<'a> {
         }
     }
 
-    /// Decides `in`. A list of literals arrives as its text.
-    fn is_in(&self, value: &FnArg, list: &FnArg) -> Result<bool> {
-        let list = match list {
-            FnArg::Literal(Literal::String(text)) => {
-                self.walk.work(text.len() / PARSED_BYTES_PER_UNIT)?;
-                let strict = to_strict_json(text);
-                Document::parse_first(&strict, self.walk.meter)?.map(|(list, _)| Cow::Owned(list))
+    /// Decides an operator such as `in` or `contains`. Only `nin` holds for operands that are missing or of the wrong kind.
+    fn word_operator(&self, name: &str, left: &FnArg, right: &FnArg) -> Result<bool> {
+        let right = match right {
+            // A list of literals arrives as its text.
+            FnArg::Literal(Literal::String(list)) if !matches!(name, "contains" | "size" | "empty") => {
+                self.walk.work(list.len() / PARSED_BYTES_PER_UNIT)?;
+                Documents::new(list).read(self.walk.meter)?.map(Cow::Owned)
             }
             other => self.argument(other)?,
         };
-        let value = self.argument(value)?;
-        let (Some(value), Some(Document::Array(elements))) = (value.as_deref(), list.as_deref()) else {
-            return Ok(false);
+        let (Some(left), Some(right)) = (self.argument(left)?, right) else {
+            return Ok(name == "nin");
         };
-        self.walk.work(elements.len() * (value.bytes() / BYTES_PER_UNIT))?;
-        any(elements, |element| self.equals(value, element))
+        self.walk.work(left.bytes() / BYTES_PER_UNIT)?;
+        Ok(match (name, &*left, &*right) {
+            ("in", value, Document::Array(list)) | ("contains", Document::Array(list), value) => {
+                self.has(list, value)?
+            }
+            ("nin", value, Document::Array(list)) => !self.has(list, value)?,
+            ("anyof" | "noneof", Document::Array(values), Document::Array(list)) => {
+                any(values, |value| self.has(list, value))? == (name == "anyof")
+            }
+            ("subsetof", Document::Array(values), Document::Array(list)) => {
+                !any(values, |value| Ok(!self.has(list, value)?))?
+            }
+            ("contains", Document::Scalar(Datum::String(text)), Document::Scalar(Datum::String(part))) => {
+                text.contains(&**part)
+            }
+            ("size", value, Document::Scalar(size)) => {
+                size_of_value(value).is_some_and(|own| Some(own as f64) == size.as_float().map(f64::trunc))
+            }
+            ("empty", value, Document::Scalar(Datum::Boolean(is_empty))) => {
+                size_of_value(value).is_some_and(|size| (size == 0) == *is_empty)
+            }
+            _ => name == "nin",
+        })
+    }
+
+    fn has(&self, list: &[Document], value: &Document) -> Result<bool> {
+        self.walk.work(1 + list.len() * (value.bytes() / BYTES_PER_UNIT))?;
+        any(list, |element| self.equals(value, element))
     }
 
     /// Decides `=~`. A value that is no string, number or boolean counts as the empty string.
@@ -226,6 +250,15 @@ fn any<T>(items: impl IntoIterator<Item = T>, holds: impl Fn(T) -> Result<bool>)
         }
     }
     Ok(false)
+}
+
+/// Returns the number of elements of an array, or the length of a string as Java counts it.
+fn size_of_value(value: &Document) -> Option<usize> {
+    match value {
+        Document::Scalar(scalar) => scalar.as_str().map(|text| text.encode_utf16().count()),
+        Document::Array(elements) => Some(elements.len()),
+        Document::Object(_) => None,
+    }
 }
 
 fn of_literal(literal: &Literal) -> Cow<'static, Document> {

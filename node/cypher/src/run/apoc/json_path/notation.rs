@@ -7,12 +7,15 @@
 //! | `@.a.length()` | `length(@["a"])` |
 //! | `@.a =~ /x/i` | `match(@["a"],"(?i)x")` |
 //! | `@.a in ['x']` | `in(@["a"],"['x']")` |
+//! | `@.a contains 'x'` | `contains(@["a"],'x')` |
 
 use serde_json::json;
 
 use super::MAX_STEPS;
 
 pub const MALFORMED: &str = "its syntax is not valid";
+const OPERATORS_OF_FILTERS: &str = "a filter can have only the operators ==, !=, <, <=, >, >=, =~, in, nin, subsetof, anyof, \
+    noneof, contains, size, empty, &&, || and !";
 const MAX_PATH_BYTES: usize = 4 << 10;
 /// The parser can take time that is exponential in the depth of brackets and parentheses.
 const MAX_DEPTH: usize = 8;
@@ -120,25 +123,35 @@ impl<'a> Rewriter<'a> {
             output += ["&&", "||"]
                 .into_iter()
                 .find(|operator| self.eat_token(operator))
-                .ok_or("a filter can have only the operators ==, !=, <, <=, >, >=, =~, in, nin, &&, || and !")?;
+                .ok_or(OPERATORS_OF_FILTERS)?;
         }
     }
 
     fn comparison(&mut self, depth: usize) -> Result<String> {
         let left = self.operand(depth)?;
-        let mut operators = ["==", "!=", "<=", ">=", "<", ">", "=~", "in", "nin"].into_iter();
-        Ok(match operators.find(|operator| self.eat_token(operator)) {
-            None => left,
-            Some("=~") => format!("match({left},{})", json!(self.regex()?)),
-            Some(function @ ("in" | "nin")) if self.rest.starts_with('[') => {
-                format!("{function}({left},{})", json!(self.list()?))
-            }
-            Some(function @ ("in" | "nin")) if self.rest.starts_with(['@', '$']) => {
-                format!("{function}({left},{})", self.operand(depth)?)
-            }
-            Some("in" | "nin") => return Err(MALFORMED),
-            Some(operator) => format!("{left}{operator}{}", self.operand(depth)?),
-        })
+        let mut operators = ["==", "!=", "<=", ">=", "<", ">", "=~"].into_iter();
+        match operators.find(|operator| self.eat_token(operator)) {
+            None => self.word_operator(left, depth),
+            Some("=~") => Ok(format!("match({left},{})", json!(self.regex()?))),
+            Some(operator) => Ok(format!("{left}{operator}{}", self.operand(depth)?)),
+        }
+    }
+
+    /// Reads an operator such as `contains` with its right side, if one follows.
+    fn word_operator(&mut self, left: String, depth: usize) -> Result<String> {
+        let word = self.take_until(|c| !c.is_ascii_alphabetic()).to_ascii_lowercase();
+        self.skip_spaces();
+        let right = match word.as_str() {
+            "" => return Ok(left),
+            "contains" | "size" | "empty" => self.operand(depth)?,
+            "in" | "nin" | "subsetof" | "anyof" | "noneof" => match self.rest.chars().next() {
+                Some('[') => json!(self.list()?).to_string(),
+                Some('@' | '$') => self.operand(depth)?,
+                _ => return Err(MALFORMED),
+            },
+            _ => return Err(OPERATORS_OF_FILTERS),
+        };
+        Ok(format!("{word}({left},{right})"))
     }
 
     fn operand(&mut self, depth: usize) -> Result<String> {

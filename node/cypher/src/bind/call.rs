@@ -79,6 +79,7 @@ impl<'a> Binder<'a> {
         let columns = [self.declare(&load.variable, known)?, self.column(), self.column()];
         self.column_facts.lines.insert(columns[0]);
         self.csv_columns = Some([columns[1], columns[2]]);
+        self.call_beyond_graph.get_or_insert("LOAD CSV");
         let outputs = columns.into_iter().enumerate().collect();
         operators.extend(self.invocation(Origin::Builtin(builtin), arguments, outputs, load.variable.at)?);
         Ok(())
@@ -100,7 +101,7 @@ impl<'a> Binder<'a> {
                 .map(|input| (input.name.clone(), input.kinds))
                 .collect(),
             required: builtin.required_inputs(),
-            outputs: builtin.output_names().map(str::to_owned).collect(),
+            outputs: builtin.output_names_in(self.language).map(str::to_owned).collect(),
             origin: Origin::Builtin(builtin),
         };
         let found = given.or_else(|| Builtin::procedure(&name.text).map(builtin));
@@ -166,6 +167,7 @@ impl<'a> Binder<'a> {
             self.column_facts.narrow(*column, builtin.outputs[*position].kinds);
         }
         let updates = self.updates;
+        let earlier_call = self.call_beyond_graph;
         let operators = match builtin.body {
             Some(text) => self.inline(builtin, super::bodies::query(text), arguments, &outputs, at)?,
             None => {
@@ -178,6 +180,12 @@ impl<'a> Binder<'a> {
                 call(Callee::Native { builtin, depth }, arguments, outputs)
             }
         };
+        // A user knows the procedure that the statement names, and not those that its body calls.
+        if earlier_call.is_none()
+            && (self.call_beyond_graph.is_some() || builtin.reaches_beyond_graph(self.inlined_bodies > 0))
+        {
+            self.call_beyond_graph = Some(builtin.name);
+        }
         Ok(if self.updates > updates {
             vec![update::subquery(operators, !builtin.outputs.is_empty(), false)]
         } else {

@@ -99,6 +99,7 @@ fn of_command(command: &Command) -> Plan {
         has_limit: false,
         mentions: Vec::new(),
         is_check: false,
+        call_beyond_graph: None,
         uses_label_sets: false,
         uses_columns: false,
         uses_statistics: false,
@@ -130,6 +131,7 @@ fn of_query(
         calls_batches: false,
         batched_updates: 0,
         is_check: false,
+        call_beyond_graph: None,
         scope: Scope::default(),
         columns: 0,
         variables: BTreeMap::new(),
@@ -196,6 +198,7 @@ fn of_query(
         needs_implicit_transaction: binder.batched_updates > 0,
         mentions: binder.mentions,
         is_check: binder.is_check,
+        call_beyond_graph: binder.call_beyond_graph,
         liveness: Liveness::default(),
         uses_label_sets: false,
         uses_columns: false,
@@ -220,6 +223,7 @@ struct Binder<'a> {
     csv_columns: Option<[Column; 2]>,
     /// Whether a procedure commits batches.
     calls_batches: bool,
+    call_beyond_graph: Option<&'static str>,
     scope: Scope<'a>,
     columns: usize,
     /// The last name that each column was given.

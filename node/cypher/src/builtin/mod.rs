@@ -14,6 +14,7 @@ use std::sync::LazyLock;
 
 pub use self::missing::not_found;
 pub use self::neo4j::Deprecation;
+use crate::Language;
 use crate::datum::Kinds;
 
 const FILES: &[&str] = &[
@@ -154,6 +155,32 @@ impl Builtin {
                 || ["kotoba.projectedProperty", "kotoba.projections"].contains(&self.name))
     }
 
+    /// Returns whether a call of the procedure concerns more than the graph and the jobs of its database.
+    pub fn reaches_beyond_graph(&self, is_in_body: bool) -> bool {
+        const PREFIXES: [&str; 17] = [
+            "apoc.cypher.runSchema",
+            "apoc.load.",
+            "apoc.schema.assert",
+            "apoc.trigger.",
+            "db.awaitIndex",
+            "db.clearQueryCaches",
+            "db.index.vector.createNodeIndex",
+            "dbms.killConnections",
+            "dbms.listConnections",
+            "dbms.routing.",
+            "kotoba.databases",
+            "kotoba.privileges",
+            "kotoba.readCsv",
+            "kotoba.roles",
+            "kotoba.terminateTransactions",
+            "kotoba.transactions",
+            "kotoba.users",
+        ];
+        // The bodies of other procedures call these only for some of their arguments.
+        const IF_NAMED: [&str; 2] = ["kotoba.dropSchema", "kotoba.statementStatistics"];
+        PREFIXES.iter().any(|prefix| self.name.starts_with(prefix)) || (!is_in_body && IF_NAMED.contains(&self.name))
+    }
+
     pub fn functions() -> impl Iterator<Item = &'static Builtin> {
         CATALOGUE.functions.values()
     }
@@ -168,6 +195,12 @@ impl Builtin {
 
     pub fn output_names(&self) -> impl Iterator<Item = &str> {
         self.outputs.iter().map(|output| output.name.as_str())
+    }
+
+    /// Returns the outputs that a statement in this language can name. They are the first ones of all.
+    pub fn output_names_in(&self, language: Language) -> impl Iterator<Item = &str> {
+        let lacks_last = language == Language::Cypher5 && self.name == "db.cdc.current";
+        self.output_names().take(self.outputs.len() - usize::from(lacks_last))
     }
 }
 

@@ -286,8 +286,9 @@ CALL db.create.setNodeVectorProperty(node, key, vector) RETURN node
 
 // [The change stream]
 
-// READ db.cdc.current() :: (id :: STRING)
-// Returns the position in the [change stream](../changes.md) that follows every change that the transaction sees.
+// READ db.cdc.current() :: (id :: STRING, txCommitTime :: ZONED DATETIME)
+// Returns the position in the [change stream](../changes.md) that follows every change that the transaction sees. Only
+// Cypher 25 has the column `txCommitTime`, which is the time of that position.
 
 // READ db.cdc.earliest() :: (id :: STRING)
 // Returns the oldest position within the retention.

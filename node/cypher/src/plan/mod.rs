@@ -82,6 +82,8 @@ pub struct Plan {
     pub mentions: Vec<Mention>,
     /// It reads all of the graph on purpose, and may take as long as its snapshot lives.
     pub is_check: bool,
+    /// The name of its first procedure or clause that concerns more than the graph and the jobs of its database.
+    pub call_beyond_graph: Option<&'static str>,
     /// Whether label tests may use the ids of a label instead of records.
     pub(crate) uses_label_sets: bool,
     /// Whether properties may come from cached columns instead of records.

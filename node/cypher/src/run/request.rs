@@ -52,9 +52,9 @@ pub enum Request {
     StartCommit(Box<Changes>),
     /// Wait for the oldest commit that was started. If this does not succeed, nothing of its batch was applied.
     FinishCommit,
-    /// The reply is [`Reply::Text`], with the position after all changes in the snapshot.
+    /// The reply has one row, with the position after all changes in the snapshot and with its time.
     CurrentPosition,
-    /// The reply is [`Reply::Text`].
+    /// The reply has the one row of `db.cdc.earliest`.
     EarliestPosition,
     /// The reply has the one row of `kotoba.lastChange`.
     LastCommitted,

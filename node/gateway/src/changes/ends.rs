@@ -27,8 +27,9 @@ impl Gateway {
         Ok(Position::after(earliest.0).to_text(&self.owner_of_positions()))
     }
 
-    /// Returns a position after all changes in a snapshot. Without further changes, it moves only when it has become old.
-    pub(crate) async fn current_position(&self, snapshot: Timestamp) -> Result<String, Failure> {
+    /// Returns a position after all changes in a snapshot, and its time in milliseconds. Without further changes, it moves only
+    /// when it has become old.
+    pub(crate) async fn current_position(&self, snapshot: Timestamp) -> Result<(String, u64), Failure> {
         let stream = self.stream().await?;
         let retention = Duration::from_secs(stream.retention_s.into());
         let age = MAX_AGE.min(retention / RETENTION_PARTS);
@@ -39,7 +40,8 @@ impl Gateway {
             .await?;
         let oldest = mark.map_or(Timestamp(0), |mark| mark.at.min(snapshot));
         let current = self.last_change(snapshot).await?.max(oldest).max(stream.start);
-        Ok(Position::after(current.0).to_text(&self.owner_of_positions()))
+        let position = Position::after(current.0).to_text(&self.owner_of_positions());
+        Ok((position, self.time_of(current).await?))
     }
 
     /// Returns the commit timestamp of the cluster's last change, or none if changes are not recorded.

@@ -212,6 +212,7 @@ fn the_procedures_of_apoc_need_their_index_and_set_the_time_of_the_deletion() {
         shop.run("CREATE INDEX FOR (n:TTL) ON (n.ttl) OPTIONS {expireAfter: 'PT0S'}");
         shop.run(&soon);
         shop.run(&note("past", "apoc.ttl.expire(n, timestamp() / 1000 - 60, 's')"));
+        shop.run(&note("epoch", "apoc.ttl.expire(n, 0, 's')"));
         shop.run(&note("late", "apoc.ttl.expireIn(n, 1, 'h')"));
         let names = "MATCH (n:Note:TTL) RETURN n.name ORDER BY n.name";
         shop.wait_for(names, "'late'; 'soon'").await;

@@ -90,7 +90,7 @@ fn an_error_ends_a_job_unless_cancel_on_error_is_false() {
 #[test]
 fn jobs_and_triggers_can_only_read_and_write_their_graph() {
     simulate(async {
-        const ONLY_ITS_GRAPH: &str = "can only read and write the graph of its database";
+        const ONLY_ITS_GRAPH: &str = "can only use the graph and the jobs of its database";
         let cluster = Cluster::of(1).await;
         let mut shop = Database::new_shop(&cluster).await;
         for statement in [
@@ -107,19 +107,41 @@ fn jobs_and_triggers_can_only_read_and_write_their_graph() {
         }
 
         let inner_trigger = installation("neo4j", "inner", "before", AUDIT);
-        for (statement, words) in [
+        for (statement, name) in [
             (
                 "LOAD CSV FROM 'file:///absent.csv' AS line CREATE (:Escaped)",
-                ONLY_ITS_GRAPH,
+                "LOAD CSV",
             ),
-            ("CALL apoc.schema.assert({Escaped: ['k']}, {}, false)", ONLY_ITS_GRAPH),
+            ("CALL apoc.load.json('file:///absent.json')", "apoc.load.json"),
             (
-                "CALL apoc.periodic.submit('inner', 'CREATE (:Escaped)')",
+                "CALL apoc.schema.assert({Escaped: ['k']}, {}, false)",
+                "apoc.schema.assert",
+            ),
+            ("CALL { CALL db.awaitIndexes() } CREATE (:Escaped)", "db.awaitIndexes"),
+            ("CALL dbms.killConnection('bolt-1')", "dbms.killConnection"),
+            ("SHOW TRANSACTIONS", "kotoba.transactions"),
+            (inner_trigger.as_str(), "apoc.trigger.install"),
+        ] {
+            let words = format!("cannot use {name}: ");
+            shop.assert_refused(&format!("CALL apoc.periodic.submit('refused', {statement:?})"), &words);
+            shop.assert_refused(&installation("shop", "refused", "after", statement), &words);
+        }
+
+        // These statements are known only when they run.
+        for (statement, words) in [
+            (
+                "CALL apoc.cypher.doIt('LOAD CSV FROM $url AS line CREATE (:Escaped)', {url: 'file:///absent.csv'})",
                 ONLY_ITS_GRAPH,
             ),
-            ("CALL apoc.periodic.cancel('job')", ONLY_ITS_GRAPH),
+            (
+                "CALL apoc.cypher.doIt('CALL apoc.schema.assert({Escaped: [$k]}, {}, false)', {k: 'k'})",
+                ONLY_ITS_GRAPH,
+            ),
             ("CALL apoc.cypher.doIt('USE neo4j CREATE (:Escaped)', {})", "USE"),
-            (inner_trigger.as_str(), "trigger"),
+            (
+                "CALL apoc.cypher.doIt('CALL apoc.trigger.dropAll($name)', {name: 'neo4j'})",
+                "role admin",
+            ),
         ] {
             shop.submit("job", statement);
             let status = job_status("job", &format!("state, error CONTAINS '{words}'"));
@@ -164,5 +186,61 @@ fn the_limits_of_a_database_apply_to_its_jobs_and_triggers() {
         let outcome = shop.query(OLD_SESSION);
         assert!(outcome.starts_with("Transaction"), "{outcome}");
         assert_eq!([shop.count("Late"), shop.count("Session")], [0, 0]);
+    });
+}
+
+#[test]
+fn a_job_that_cancels_itself_keeps_its_last_run() {
+    simulate(async {
+        let cluster = Cluster::of(3).await;
+        let mut shop = Database::new_shop(&cluster).await;
+        let cancel = "WITH count(*) AS n WHERE n < 2 CALL apoc.periodic.cancel('drain') YIELD name RETURN name";
+        for deletion in [
+            "DELETE t",
+            "CALL (t) { DELETE t } IN TRANSACTIONS OF 1 ROW",
+            "SET t:Done REMOVE t:Todo",
+        ] {
+            shop.run("UNWIND range(1, 5) AS i CREATE (:Todo)");
+            shop.repeat(
+                "drain",
+                &format!("MATCH (t:Todo) WITH t LIMIT 2 {deletion} {cancel}"),
+                1,
+            );
+            shop.wait_for("SHOW JOBS YIELD name, state, error", "").await;
+            assert_eq!(shop.count("Todo"), 0, "{deletion}");
+        }
+        shop.repeat("reader", "CALL apoc.periodic.cancel('reader')", 1);
+        shop.wait_for("SHOW JOBS YIELD name, state, error", "").await;
+    });
+}
+
+#[test]
+fn the_job_of_a_trigger_exists_only_if_its_transaction_commits() {
+    simulate(async {
+        let cluster = Cluster::of(3).await;
+        let mut shop = Database::new_shop(&cluster).await;
+        let submit = "UNWIND $assignedLabels.Item AS item \
+            CALL apoc.periodic.submit('for ' + item.k, 'CREATE (:Mail {k: $k})', {params: {k: item.k}}) YIELD name \
+            RETURN 1 / item.divisor";
+        let mails = "MATCH (m:Mail) RETURN m.k ORDER BY m.k";
+        for phase in ["before", "after", "afterAsync"] {
+            shop.install("mail", phase, submit);
+            shop.query("CREATE (:Item {k: 0, divisor: 0})");
+            shop.wait_for(&trigger_status("mail", "failures"), "1").await;
+            shop.run("CREATE (:Item {k: 1, divisor: 1})");
+            shop.run("UNWIND [2, 3] AS k CALL (k) { CREATE (:Item {k: k, divisor: 1}) } IN TRANSACTIONS OF 1 ROW");
+            shop.wait_for(mails, "1; 2; 3").await;
+            assert_eq!(shop.query(&job_status("for 0", "name")), "", "{phase}");
+            shop.run("MATCH (m:Mail) DELETE m");
+        }
+
+        // The constraints are checked after the trigger has run.
+        shop.install("mail", "before", submit);
+        shop.run("CREATE CONSTRAINT FOR (o:Order) REQUIRE o.k IS UNIQUE");
+        shop.run("CREATE (:Order {k: 4})");
+        shop.assert_refused("CREATE (:Item:Order {k: 4, divisor: 1})", "ConstraintValidationFailed");
+        assert_eq!(shop.query(&job_status("for 4", "name")), "");
+        let too_many = "UNWIND range(10, 50) AS k CREATE (:Item {k: k, divisor: 1})";
+        shop.assert_refused(too_many, "at most 32 jobs");
     });
 }

@@ -90,7 +90,7 @@ fn jobs_and_expiry_need_the_rights_to_write_and_to_manage_indexes_and_triggers_n
                 assert_eq!(user.query(statement), "Forbidden", "{name}: {statement}");
             }
             assert_eq!(user.query(&details), "'active', null, null", "{name}");
-            assert_eq!(user.query("CALL apoc.trigger.show('shop') YIELD name"), "'audit'");
+            assert_eq!(user.query("SHOW TRIGGERS YIELD name, statement"), "'audit', null");
         }
 
         for statement in [
@@ -99,6 +99,8 @@ fn jobs_and_expiry_need_the_rights_to_write_and_to_manage_indexes_and_triggers_n
             "CALL apoc.trigger.start('shop', 'audit')",
             "CALL apoc.trigger.drop('shop', 'audit')",
             "CALL apoc.trigger.dropAll('shop')",
+            "CALL apoc.trigger.list()",
+            "CALL apoc.trigger.show('shop')",
             "CALL apoc.trigger.show('neo4j')",
             "CALL apoc.trigger.show('absent')",
             "USE neo4j SHOW JOBS",
@@ -197,5 +199,18 @@ fn a_restored_job_keeps_its_owner_and_pauses_while_that_user_is_missing_or_suspe
         assert_eq!(admin.count("suspended_one"), restored[1]);
         admin.administer("DROP USER active_one");
         admin.wait_for(&job_status("active_one", "state"), "'failed'").await;
+    });
+}
+
+#[test]
+fn a_job_creates_jobs_with_the_rights_and_in_the_name_of_its_owner() {
+    run(async {
+        let (cluster, mut admin) = closed_cluster().await;
+        let mut owner = new_user(&cluster, &mut admin, "keeper", &[READ, WRITE, INDEXES]);
+        owner.repeat("outer", "CALL apoc.periodic.submit('inner', 'CREATE (:Inner)')", 1);
+        admin.wait_for(&job_status("inner", "owner"), "'keeper'").await;
+        admin.administer(&format!("REVOKE {INDEXES} FROM keeper"));
+        let status = job_status("outer", "state, error CONTAINS 'right to manage jobs'");
+        admin.wait_for(&status, "'failed', true").await;
     });
 }

@@ -271,3 +271,18 @@ fn a_consumer_at_the_level_eventual_gets_each_change_once() {
         assert_eq!(consumer.query(&format!("CALL db.cdc.query('{ahead}')")), "Outdated");
     });
 }
+
+#[test]
+fn only_cypher_25_gives_the_time_of_the_current_position() {
+    simulate(async {
+        let cluster = recording(1).await;
+        crate::databases::wait_for_level(&cluster).await;
+        let bolt = &mut Bolt::connect(cluster.bolt(1));
+        bolt.query("CREATE (:Item)");
+        let comparison = "CALL db.cdc.earliest() YIELD id AS start CALL db.cdc.query(start) YIELD metadata \
+            CALL db.cdc.current() YIELD txCommitTime \
+            RETURN abs(txCommitTime.epochMillis - metadata.txCommitTime.epochMillis) < 2000";
+        assert_eq!(bolt.query(&format!("CYPHER 25 {comparison}")), "true");
+        assert_eq!(bolt.query(&format!("CYPHER 5 {comparison}")), "SyntaxError");
+    });
+}

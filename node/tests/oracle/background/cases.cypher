@@ -224,6 +224,18 @@ CALL apoc.periodic.submit('a', 'UNWIND $values AS v CALL (v) { CREATE (:A {v: v}
 :until CALL apoc.periodic.list() YIELD done WHERE NOT done RETURN count(*) = 0
 MATCH (n:A) RETURN n.v, n.batch
 
+// A job that cancels itself keeps its last run
+UNWIND range(1, 5) AS i CREATE (:Todo)
+CALL apoc.periodic.repeat('a', "MATCH (t:Todo) WITH t LIMIT 2 DELETE t WITH count(*) AS n WHERE n < 2 CALL apoc.periodic.cancel('a') YIELD name RETURN name", 1)
+:until CALL apoc.periodic.list() YIELD name RETURN count(*) = 0
+:until MATCH (t:Todo) RETURN count(t) = 0
+
+// A trigger submits a job
+:phases before after afterAsync
+:trigger a PHASE UNWIND $createdNodes AS n WITH n WHERE n:A CALL apoc.periodic.submit('a', 'CREATE (:B {v: $v})', {params: {v: n.v}}) YIELD name RETURN name
+CREATE (:A {v: 1})
+:until MATCH (n:B {v: 1}) RETURN count(n) = 1
+
 // A job that fails changes nothing, and ends if it is cancelled on errors
 CALL apoc.periodic.repeat('a', 'UNWIND [1, 0] AS v CREATE ({v: 1 / v})', 1, {cancelOnError: true})
 CALL apoc.periodic.submit('b', 'UNWIND [1, 0] AS v CREATE ({v: 1 / v})')

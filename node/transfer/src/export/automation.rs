@@ -22,6 +22,7 @@ const HAS_AUTOMATION: &str = "SHOW PROCEDURES YIELD name WHERE name = 'kotoba.jo
 const TRIGGERS: &str = "CALL apoc.trigger.list() YIELD name, query, selector, params, paused \
     RETURN apoc.text.toCypher(name) AS name, apoc.text.toCypher(query) AS statement, \
     apoc.text.toCypher(selector) AS selector, apoc.text.toCypher({params: params}) AS config, paused";
+const ALL_TRIGGERS: &str = "CALL kotoba.triggers()";
 const ALL_JOBS: &str = "CALL kotoba.jobs()";
 const JOBS: &str = "CALL kotoba.jobs() YIELD name, type, state, period, statement, config \
     WHERE type = 'job' AND state IN ['active', 'paused'] \
@@ -36,7 +37,7 @@ pub(super) async fn write(cluster: &KotobaCluster, folder: &Folder) -> Result<bo
         Ok(_) | Err(ClusterError::Unsupported { .. }) => return Ok(false),
         Err(error) => return Err(error.into()),
     }
-    let triggers = String::from_iter(cell::table(cluster, TRIGGERS).await?.iter().map(installation));
+    let triggers = String::from_iter(visible_triggers(cluster).await?.iter().map(installation));
     let jobs = String::from_iter(visible_jobs(cluster).await?.iter().map(creation));
     if triggers.is_empty() && jobs.is_empty() {
         return Ok(false);
@@ -44,6 +45,22 @@ pub(super) async fn write(cluster: &KotobaCluster, folder: &Folder) -> Result<bo
     let switch = if jobs.is_empty() { "" } else { SWITCH_JOBS_OFF };
     folder.write_script(AUTOMATION_FILE, &[NAME_DATABASE, switch, &triggers, &jobs].concat())?;
     Ok(!jobs.is_empty())
+}
+
+/// Returns the triggers. If the user may not see their statements, they are only named.
+async fn visible_triggers(cluster: &KotobaCluster) -> Result<Vec<Value>, ClusterError> {
+    let triggers = cell::table(cluster, ALL_TRIGGERS).await?;
+    if triggers.iter().any(|trigger| !trigger["statement"].is_null()) {
+        return cell::table(cluster, TRIGGERS).await;
+    }
+    if !triggers.is_empty() {
+        let names = Vec::from_iter(triggers.iter().map(|trigger| trigger["name"].to_string()));
+        note(format!(
+            "warning: these triggers are not exported, because that needs the role admin: {}",
+            names.join(", ")
+        ));
+    }
+    Ok(Vec::new())
 }
 
 /// Returns the jobs that have not ended. If the user may not see their statements, they are only named.

@@ -7,15 +7,9 @@ use crate::error::Result;
 use crate::run::procedure::Invocation;
 use crate::run::request::{Reply, Request};
 
-pub async fn position(call: &Invocation<'_>, request: Request) -> Result<()> {
-    let Reply::Text(position) = call.context.ask(request).await else {
-        unreachable!("the reply fits its request")
-    };
-    call.give([position.into()]).await
-}
-
-pub async fn last_change(call: &Invocation<'_>) -> Result<()> {
-    let row = call.context.ask(Request::LastCommitted).await.into_rows().concat();
+/// Gives the one row with which the caller answers a request.
+pub async fn give_row(call: &Invocation<'_>, request: Request) -> Result<()> {
+    let row = call.context.ask(request).await.into_rows().concat();
     call.give(Vec::from_iter(row.into_iter().map(Datum::from))).await
 }
 

@@ -38,10 +38,10 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
     ("db.awaitIndex", |call| Box::pin(await_indexes(call))),
     ("db.awaitIndexes", |call| Box::pin(await_indexes(call))),
     ("db.cdc.current", |call| {
-        Box::pin(changes::position(call, Request::CurrentPosition))
+        Box::pin(changes::give_row(call, Request::CurrentPosition))
     }),
     ("db.cdc.earliest", |call| {
-        Box::pin(changes::position(call, Request::EarliestPosition))
+        Box::pin(changes::give_row(call, Request::EarliestPosition))
     }),
     ("db.cdc.query", |call| Box::pin(changes::query(call))),
     ("db.clearQueryCaches", |call| Box::pin(clear_plans(call))),
@@ -82,7 +82,9 @@ const PROCEDURES: &[(&str, NativeProcedure)] = &[
     ("kotoba.labelCounts", |call| {
         Box::pin(counts_by_name(call, Counted::Labels))
     }),
-    ("kotoba.lastChange", |call| Box::pin(changes::last_change(call))),
+    ("kotoba.lastChange", |call| {
+        Box::pin(changes::give_row(call, Request::LastCommitted))
+    }),
     ("kotoba.privileges", |call| Box::pin(administration::privileges(call))),
     ("kotoba.readCsv", |call| Box::pin(csv::read(call))),
     ("kotoba.relationshipCounts", |call| {

@@ -97,6 +97,7 @@ impl Committed {
         let mut bookmark = self.timestamp;
         for (name, trigger) in Vec::from_iter(self.triggers_of(phase)) {
             let duty = Duty::Trigger {
+                id: trigger.id,
                 name: name.clone(),
                 report: self.report.clone(),
             };

@@ -9,7 +9,9 @@ use kotoba_graph::schema::Schema;
 use kotoba_graph::value::{Properties, Value};
 use kotoba_state::meta::{Access, Actions, Catalogue, Role};
 
+use super::Subject;
 use super::jobs::DueRun;
+use super::management::MANAGING_JOBS;
 use crate::Gateway;
 use crate::admission::Client;
 use crate::cypher::{AdministrationRequest, AuditRecord, AuditedAction, CheckedAdministration, Failure, Rights, code};
@@ -22,6 +24,7 @@ pub enum Duty {
     },
     /// A trigger that runs after the commit of another transaction.
     Trigger {
+        id: u64,
         name: String,
         report: Arc<ChangeReport>,
     },
@@ -44,6 +47,22 @@ impl Duty {
         }
     }
 
+    pub fn subject(&self) -> Subject {
+        match self {
+            Duty::Job(run) => Subject::Job(run.job.id),
+            Duty::Expiry { index } => Subject::Expiry(*index),
+            Duty::Trigger { id, .. } => Subject::Trigger(*id),
+        }
+    }
+
+    /// Returns the user whose rights limit it. Otherwise it belongs to its database.
+    pub fn owner(&self) -> Option<String> {
+        match self {
+            Duty::Job(run) => run.job.owner.clone(),
+            Duty::Expiry { .. } | Duty::Trigger { .. } => None,
+        }
+    }
+
     pub fn report(&self) -> Option<&Arc<ChangeReport>> {
         match self {
             Duty::Trigger { report, .. } => Some(report),
@@ -62,34 +81,36 @@ impl Duty {
     }
 }
 
-/// The right to read and write one graph, and nothing else.
+/// The right to read and write one graph and to manage its jobs, as far as the owner still has it.
 pub struct DutyRights {
     gateway: Arc<Gateway>,
     owner: Option<String>,
 }
 
 impl DutyRights {
-    pub fn new(gateway: Arc<Gateway>, duty: &Duty) -> Self {
-        let owner = match duty {
-            Duty::Job(run) => run.job.owner.clone(),
-            Duty::Expiry { .. } | Duty::Trigger { .. } => None,
-        };
+    pub fn new(gateway: Arc<Gateway>, owner: Option<String>) -> Self {
         DutyRights { gateway, owner }
     }
 }
 
 /// Returns whether a user exists, is not suspended, and has roles that allow writes to a database.
 pub(super) fn may_write_to(access: &Access, user: &str, database: &str) -> bool {
+    actions_of(access, user, database).contains(Actions::WRITING)
+}
+
+fn actions_of(access: &Access, user: &str, database: &str) -> Actions {
+    if access.roles.is_suspended(user) {
+        return Actions::NONE;
+    }
     let role = access.users.get(user).map_or(Role::None, |user| user.role);
     let of_roles = access.roles.privileges_in(access.roles.granted_to(user), database);
-    let actions = (role.actions_in(database) | of_roles.granted).without(of_roles.denied);
-    actions.contains(Actions::WRITING) && !access.roles.is_suspended(user)
+    (role.actions_in(database) | of_roles.granted).without(of_roles.denied)
 }
 
 pub(in crate::cypher) fn only_its_graph() -> Failure {
     Failure::new(
         code::FORBIDDEN,
-        "a job or a trigger can only read and write the graph of its database",
+        "a job or a trigger can only use the graph and the jobs of its database",
     )
 }
 
@@ -134,24 +155,34 @@ impl Rights for DutyRights {
     }
 
     fn actions_in(&self, database: &str) -> Actions {
-        let access = &self.gateway.schemas.catalogue().access;
-        let is_allowed = |owner: &String| may_write_to(access, owner, database);
-        match database == &*self.gateway.name && self.owner.as_ref().is_none_or(is_allowed) {
-            true => Actions::WRITING,
-            false => Actions::NONE,
+        if database != &*self.gateway.name {
+            return Actions::NONE;
         }
+        let Some(owner) = &self.owner else {
+            return MANAGING_JOBS;
+        };
+        let of_owner = actions_of(&self.gateway.schemas.catalogue().access, owner, database);
+        let mut levels = [MANAGING_JOBS, Actions::WRITING].into_iter();
+        levels.find(|level| of_owner.contains(*level)).unwrap_or(Actions::NONE)
     }
 
     fn require(&self, database: &str, needed: Actions) -> Result<(), Failure> {
-        if database != &*self.gateway.name || !Actions::WRITING.contains(needed) {
+        if database != &*self.gateway.name || !MANAGING_JOBS.contains(needed) {
             return Err(only_its_graph());
         }
-        match self.actions_in(database).contains(needed) {
-            true => Ok(()),
-            false => Err(Failure::new(
+        let actions = self.actions_in(database);
+        if actions.contains(needed) {
+            Ok(())
+        } else if actions.contains(Actions::WRITING) {
+            Err(Failure::new(
+                code::FORBIDDEN,
+                "the creator of the job has lost the right to manage jobs",
+            ))
+        } else {
+            Err(Failure::new(
                 code::TERMINATED,
                 "the creator of the job has lost the right to write",
-            )),
+            ))
         }
     }
 

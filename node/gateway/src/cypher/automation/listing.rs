@@ -48,7 +48,7 @@ pub(super) fn trigger_row(name: &str, trigger: &Trigger, is_installed: bool) -> 
     ])
 }
 
-pub(super) fn utc_time(milliseconds: i64) -> Value {
+pub fn utc_time(milliseconds: i64) -> Value {
     Value::DateTime(DateTime {
         seconds: milliseconds.div_euclid(1_000),
         nanoseconds: milliseconds.rem_euclid(1_000) as u32 * 1_000_000,
@@ -112,14 +112,17 @@ impl Gateway {
         rows
     }
 
-    pub(super) async fn show_triggers(&self, schema: &Schema) -> Vec<Properties> {
+    pub(super) async fn show_triggers(&self, schema: &Schema, rights: &dyn Rights) -> Vec<Properties> {
         let runs = self.last_runs_of_cluster().await;
         let row = |(name, trigger): (&String, &Trigger)| {
             let state = if trigger.is_paused { "paused" } else { "active" };
             let mut row = status_row(name, state, None, Subject::Trigger(trigger.id), &runs);
             row.extend(row_of([
                 ("phase", trigger.phase().name().into()),
-                ("statement", trigger.statement.text.as_str().into()),
+                (
+                    "statement",
+                    text_or_null(rights.is_admin().then_some(&trigger.statement.text)),
+                ),
             ]));
             row
         };

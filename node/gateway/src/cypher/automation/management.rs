@@ -9,7 +9,7 @@ use kotoba_graph::value::Properties;
 use kotoba_state::meta::{Actions, LEVEL_OF_TENANTS, SYSTEM_DATABASE, check_user_name, normal_database_name};
 
 use super::after::is_given_to_triggers;
-use super::duty::may_write_to;
+use super::duty::{may_write_to, only_its_graph};
 use super::listing::{job_row, trigger_row};
 use super::trigger_parameters;
 use crate::Gateway;
@@ -141,7 +141,13 @@ impl Gateway {
             }
             AutomationRequest::ShowTriggers => {
                 let schema = self.listed_schema(deferred).await?;
-                AutomationAnswer::Rows(self.show_triggers(&schema).await)
+                AutomationAnswer::Rows(self.show_triggers(&schema, rights).await)
+            }
+            // The rights are checked first, so that the answer does not tell whether a database exists.
+            AutomationRequest::Triggers { .. } if !rights.is_admin() => {
+                let message =
+                    "the procedures of triggers need the role admin; SHOW TRIGGERS shows their names and states";
+                return Err(Failure::new(code::FORBIDDEN, message));
             }
             AutomationRequest::Triggers { database, request } => {
                 let gateway = match database {
@@ -252,6 +258,12 @@ impl Gateway {
                 "the statement cannot be a command, or begin with USE, EXPLAIN or PROFILE",
             ));
         }
+        if let Some(call) = plan.call_beyond_graph {
+            return Err(refused(format!(
+                "the statement cannot use {call}: {}",
+                only_its_graph().message
+            )));
+        }
         let checked = plan.check_database(&self.name).and_then(|()| plan.check(parameters));
         checked.map_err(|error| invalid(error.into()))?;
         Ok(plan)
@@ -267,15 +279,11 @@ impl Gateway {
     }
 }
 
-/// The rights are checked first, so that the answer does not tell whether a database exists.
 async fn open_for_triggers(name: &str, request: &TriggerRequest, rights: &dyn Rights) -> Result<Arc<Gateway>, Failure> {
     if name == SYSTEM_DATABASE {
         return Err(refused("the database system has no graph, and cannot have triggers"));
     }
     let is_list = matches!(request, TriggerRequest::List);
-    if !is_list && !rights.is_admin() {
-        return Err(Failure::new(code::FORBIDDEN, "changing a trigger needs the role admin"));
-    }
     if let TriggerRequest::Install {
         phase: Some(Phase::AfterAsync),
         ..

@@ -7,6 +7,7 @@ mod after;
 mod clocks;
 mod duty;
 mod expiry;
+mod follow_up;
 mod jobs;
 mod listing;
 mod management;
@@ -22,8 +23,9 @@ use kotoba_graph::value::Properties;
 
 pub(super) use self::after::{Committed, trigger_parameters};
 pub(crate) use self::clocks::Observed;
-use self::duty::DutyRights;
-pub(super) use self::duty::{Duty, only_its_graph};
+pub(super) use self::duty::{Duty, DutyRights, only_its_graph};
+pub(super) use self::follow_up::FollowUp;
+pub(super) use self::listing::utc_time;
 pub(super) use self::management::{AutomationAnswer, AutomationChange, describe_change};
 pub(super) use self::runs::Subject;
 pub use self::runs::{LastRun, ReportedRun};
@@ -95,7 +97,7 @@ impl Gateway {
         Box::pin(async move {
             let keeps_rows = matches!(duty, Duty::Expiry { .. });
             let connection = FIRST_CONNECTION + gateway.automation.shared.connections.fetch_add(1, Ordering::Relaxed);
-            let rights = Arc::new(DutyRights::new(gateway.clone(), &duty));
+            let rights = Arc::new(DutyRights::new(gateway.clone(), duty.owner()));
             let statement = Statement {
                 bytes: text.len() + duty.report().map_or(0, |report| report.bytes()),
                 text,

@@ -11,7 +11,7 @@ use kotoba_graph::value::{Properties, Value};
 use super::{Attempt, Prepared, read_alone};
 use crate::Gateway;
 use crate::cypher::audit::AuditedAction;
-use crate::cypher::automation::{AutomationAnswer, describe_change};
+use crate::cypher::automation::{AutomationAnswer, FollowUp, describe_change};
 use crate::cypher::command::{actions_of, describe};
 use crate::cypher::deferred::DeferredCommands;
 use crate::cypher::index_options::configure;
@@ -96,8 +96,11 @@ impl Attempt {
         request: AutomationRequest,
         statement: &Prepared,
     ) -> Result<Vec<Properties>, Failure> {
-        // Another run of the transaction would repeat a change, and could give other rows.
-        self.journal = None;
+        let subject = self.automatic_subject();
+        if subject.is_none() {
+            // Another run of the transaction would repeat a change, and could give other rows.
+            self.journal = None;
+        }
         let description = describe_change(&request);
         if description.is_some() && statement.is_read_only {
             let message = "the statement changes a job or a trigger, but its transaction is read-only";
@@ -113,6 +116,13 @@ impl Attempt {
         }
         match answer? {
             AutomationAnswer::Rows(rows) => Ok(rows),
+            AutomationAnswer::Change(gateway, change) if let Some(subject) = subject => {
+                let follow_up = match &mut self.follow_up {
+                    Some(follow_up) => follow_up,
+                    none => none.insert(Box::new(FollowUp::new(gateway, subject)?)),
+                };
+                follow_up.add(change)
+            }
             AutomationAnswer::Change(gateway, change) => {
                 statement.is_unrepeatable.fetch_or(!self.is_explicit, Ordering::Relaxed);
                 let description = description.unwrap_or_default();

@@ -46,7 +46,7 @@ impl Attempt {
         if self.deadline.is_some_and(|deadline| Instant::now() >= deadline) {
             return Err(over_time().into());
         }
-        if self.transaction.changes.is_empty() && self.locking.locks.is_none() {
+        if self.transaction.changes.is_empty() && self.locking.locks.is_none() && self.follow_up.is_none() {
             return Ok(self.bookmark_of_reads());
         }
         let commit = run_to_completion(async move { Ok(self.write_within_budget().await?.finish().await) });
@@ -84,10 +84,11 @@ impl Attempt {
         }
         // Without rules, the transaction has neither changes nor locks.
         let Some(rules) = self.transaction.rules.take() else {
-            return match self.transaction.changes.is_empty() {
-                true => Ok(Written::Finished(self.bookmark_of_reads())),
-                false => Err(Failure::new(code::BROKEN, "the commit has not chosen its schema").into()),
-            };
+            if !self.transaction.changes.is_empty() {
+                return Err(Failure::new(code::BROKEN, "the commit has not chosen its schema").into());
+            }
+            let bookmark = self.bookmark_of_reads();
+            return Ok(self.written(None, bookmark));
         };
         let schema = rules.schema.clone();
         let progress = match self.activity.duty {
@@ -116,7 +117,7 @@ impl Attempt {
         let error = match self.send(writes, &schema).await {
             Ok(bookmark) => {
                 self.locking.release().await;
-                return Ok(self.written(rules, bookmark));
+                return Ok(self.written(Some(rules), bookmark));
             }
             Err(error) => error,
         };

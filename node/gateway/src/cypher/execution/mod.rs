@@ -35,6 +35,7 @@ pub use self::requests::read_alone;
 use self::statement::Running;
 use self::transaction::Transaction;
 use super::activity::Activity;
+use super::automation::FollowUp;
 use super::deferred::DeferredCommands;
 use super::{Failure, Notification, Options, code};
 use crate::Gateway;
@@ -71,9 +72,13 @@ pub struct Attempt {
     locking: Locking,
     /// Only an explicit transaction that has run a command has this.
     deferred: Option<Box<DeferredCommands>>,
+    /// The jobs that a job or a trigger has created or cancelled in this attempt.
+    follow_up: Option<Box<FollowUp>>,
     /// This is none if the transaction cannot run again.
     journal: Option<Journal>,
     is_replaying: bool,
+    /// The id of the trigger of the phase `before` that is running.
+    trigger: Option<u64>,
     /// Whether the commit may check new unique values instead of a read. It cannot name the holder of a value.
     claims_unread: bool,
     activity: Arc<Activity>,
@@ -101,6 +106,8 @@ impl Attempt {
             batches: Batches::default(),
             locking: Locking::default(),
             deferred: None,
+            follow_up: None,
+            trigger: None,
             journal: (!options.is_read_only).then(Journal::default),
             is_replaying: false,
             claims_unread: false,

@@ -94,6 +94,7 @@ impl Attempt {
         let journal = self.journal.take().ok_or_else(outdated)?;
         self.gateway.outcomes().retried.inc();
         self.forget_work();
+        self.follow_up = None;
         self.is_replaying = true;
         for (inputs, digest) in &journal.entries {
             self.start_with(inputs.clone())?;

@@ -19,7 +19,7 @@ use crate::admission::Client;
 use crate::changes::EventCursor;
 use crate::cypher::activity::Activity;
 use crate::cypher::audit::AuditedAction;
-use crate::cypher::automation::only_its_graph;
+use crate::cypher::automation::{only_its_graph, utc_time};
 use crate::cypher::contention::Fingerprint;
 use crate::cypher::deferred::DeferredCommands;
 use crate::cypher::import::{read_csv, shown};
@@ -41,8 +41,7 @@ impl Attempt {
             statement.rights()?.require(&self.gateway.name, Actions::LOAD)?;
             self.audit(&statement, AuditedAction::Load, &shown(url));
         }
-        let is_automatic = self.activity.duty.is_some() || statement.report.is_some();
-        if is_automatic
+        if self.automatic_subject().is_some()
             && matches!(
                 request,
                 Request::Transactions { .. } | Request::Connections(_) | Request::Command(_) | Request::ClearPlans
@@ -98,9 +97,12 @@ impl Attempt {
             Request::FinishCommit => Reply::Succeeded(self.finish_commit().await?),
             Request::CurrentPosition => {
                 let snapshot = self.snapshot_of_changes().await?;
-                Reply::Text(self.gateway.current_position(snapshot).await?)
+                let (position, time_ms) = self.gateway.current_position(snapshot).await?;
+                Reply::Rows(vec![vec![Value::String(position), utc_time(time_ms.cast_signed())]])
             }
-            Request::EarliestPosition => Reply::Text(self.gateway.earliest_position().await?),
+            Request::EarliestPosition => {
+                Reply::Rows(vec![vec![Value::String(self.gateway.earliest_position().await?)]])
+            }
             Request::LastCommitted => {
                 let last = self.gateway.last_committed().await;
                 Reply::Rows(vec![vec![last.map_or(Value::Null, |at| at.0.cast_signed().into())]])

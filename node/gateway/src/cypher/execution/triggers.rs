@@ -15,7 +15,8 @@ use tokio::time::Instant;
 
 use super::replay::Inputs;
 use super::{Attempt, Prepared, Progress, SHORT_BYTES, now};
-use crate::cypher::automation::{Committed, Duty, Subject, trigger_parameters};
+use crate::cypher::activity::Activity;
+use crate::cypher::automation::{Committed, Duty, DutyRights, FollowUp, Subject, trigger_parameters};
 use crate::cypher::contention::Fingerprint;
 use crate::cypher::{Failure, code};
 
@@ -28,17 +29,21 @@ pub(super) struct CommitRules {
 }
 
 /// A committed transaction. Its later triggers run when the commit has given back its memory, which they may need.
-pub(super) enum Written {
-    Finished(Timestamp),
-    WithTriggers(Box<Committed>),
+pub(super) struct Written {
+    timestamp: Timestamp,
+    follow_up: Option<(Box<FollowUp>, Arc<Activity>)>,
+    later_triggers: Option<Box<Committed>>,
 }
 
 impl Written {
     /// Returns the client's bookmark.
     pub async fn finish(self) -> Timestamp {
-        match self {
-            Written::Finished(timestamp) => timestamp,
-            Written::WithTriggers(committed) => committed.fire().await,
+        if let Some((follow_up, activity)) = self.follow_up {
+            Box::pin(follow_up.store(activity.duty.as_ref())).await;
+        }
+        match self.later_triggers {
+            Some(committed) => committed.fire().await,
+            None => self.timestamp,
         }
     }
 }
@@ -154,7 +159,7 @@ impl Attempt {
             user: None,
             is_admin: false,
             is_read_only: false,
-            rights: None,
+            rights: Some(Arc::new(DutyRights::new(self.gateway.clone(), None))),
             fingerprint: Fingerprint::of(text).in_database(self.gateway.database()),
             _plan_grant: planned.grant,
             lacked_memory: AtomicBool::new(false),
@@ -164,6 +169,7 @@ impl Attempt {
         };
         let (usage, began) = (statement.usage.clone(), Instant::now());
         self.is_replaying = true;
+        self.trigger = Some(trigger.id);
         self.start_with(Inputs::new(Arc::new(statement)))?;
         loop {
             let progress;
@@ -178,6 +184,7 @@ impl Attempt {
         usage.iter().for_each(|usage| usage.add_time(began.elapsed()));
         self.running = None;
         self.is_replaying = false;
+        self.trigger = None;
         Ok(self)
     }
 
@@ -198,10 +205,26 @@ impl Attempt {
         Ok(Some((key, run.value_after(stored.as_deref())?)))
     }
 
-    pub(super) fn written(&self, rules: CommitRules, timestamp: Timestamp) -> Written {
-        let Some(report) = rules.report else {
-            return Written::Finished(timestamp);
-        };
+    /// Returns the job, the expiry or the trigger whose statement is running, unless that is a client's.
+    pub(super) fn automatic_subject(&self) -> Option<Subject> {
+        let of_duty = || self.activity.duty.as_ref().map(Duty::subject);
+        self.trigger.map(Subject::Trigger).or_else(of_duty)
+    }
+
+    /// A transaction without rules has written nothing.
+    pub(super) fn written(&mut self, rules: Option<CommitRules>, timestamp: Timestamp) -> Written {
+        Written {
+            timestamp,
+            follow_up: self
+                .follow_up
+                .take()
+                .map(|follow_up| (follow_up, self.activity.clone())),
+            later_triggers: rules.and_then(|rules| self.later_triggers(rules, timestamp)),
+        }
+    }
+
+    fn later_triggers(&self, rules: CommitRules, timestamp: Timestamp) -> Option<Box<Committed>> {
+        let report = rules.report?;
         let committed = Committed {
             gateway: self.gateway.clone(),
             schema: rules.schema,
@@ -211,7 +234,7 @@ impl Attempt {
             time_ms: now().as_millis() as u64,
             at: Instant::now(),
         };
-        Written::WithTriggers(Box::new(committed))
+        Some(Box::new(committed))
     }
 }
 

@@ -19,8 +19,7 @@ built=${CARGO_TARGET_DIR:-target}/$target/$profile
 # macOS has neither static programs nor objcopy.
 is_linux() { [[ $target == *-linux-* ]]; }
 
-# A static program that loads the host's NSS modules can crash, so the programs resolve names only through /etc/hosts and DNS.
-# Before 2.34, glibc had those two in modules as well.
+# resolver.c needs the services `files` and `dns` in the C library itself. Before 2.34, glibc had them in modules.
 check_glibc() {
   local version
   version=$(getconf GNU_LIBC_VERSION)
@@ -31,7 +30,7 @@ check_glibc() {
 
 build() {
   local flags=${RUSTFLAGS:-}
-  if is_linux; then flags+=" -C target-feature=+crt-static"; fi
+  if is_linux; then flags+=" -C target-feature=+crt-static -C link-arg=-fPIE -C link-arg=scripts/resolver.c"; fi
   RUSTFLAGS=$flags cargo build --profile "$profile" --locked --target "$target" --timings --bins "$@"
 }
 

@@ -26,7 +26,7 @@ install -m 755 "$(find "$work/busybox" -type f -path '*/bin/busybox')" "$root/bi
 for applet in $("$root/bin/busybox" --list); do
   [[ $applet == busybox ]] || ln -s busybox "$root/bin/$applet"
 done
-echo 'root:x:0:0:root:/:/bin/sh' >"$root/etc/passwd"
+printf '%s\n' root:x:0:0:root:/:/bin/sh neo4j:x:7474:7474:neo4j:/data:/bin/sh >"$root/etc/passwd"
 printf '127.0.0.1 localhost\n' >"$root/etc/hosts"
 
 # The program of a release is static. That of the tests has libraries too.

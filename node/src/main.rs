@@ -3,8 +3,7 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
-use clap::Parser;
-use kotoba_node::command::{self, Cli};
+use kotoba_node::command;
 
 /// Many threads allocate what others free; the system's allocator took a quarter of a load's processor time.
 #[cfg(feature = "jemalloc")]
@@ -15,10 +14,9 @@ static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 const THREADS_END_WITHIN: Duration = Duration::from_secs(5);
 
 fn main() -> ExitCode {
-    let cli = Cli::parse();
-    cli.command.start_logging();
+    let work = command::of_this_process();
     let runtime = tokio::runtime::Runtime::new().expect("the system can start threads");
-    let exit_code = runtime.block_on(command::run(cli));
+    let exit_code = runtime.block_on(work);
     runtime.shutdown_timeout(THREADS_END_WITHIN);
     exit_code
 }

@@ -10,6 +10,7 @@ mod bench;
 mod bootstrap;
 mod cert;
 mod changes;
+mod cypher_shell;
 pub mod delete;
 mod edge;
 mod events;
@@ -42,6 +43,7 @@ use std::io::{BufWriter, Stdout};
 
 pub use cert::create_first_certificates;
 use clap::Subcommand;
+pub use cypher_shell::CypherShell;
 use futures::future::LocalBoxFuture;
 use kotoba_proto::Credentials;
 use kotoba_proto::cluster::DatabaseCalls;

@@ -121,6 +121,9 @@ expect_refusal NEO4J_server_bolt_tls__level --env NEO4J_AUTH=none --env NEO4J_se
 mkdir "$work/data/databases"
 expect_refusal 'kotoba migrate' --env NEO4J_AUTH=none
 rmdir "$work/data/databases"
+mkdir "$work/conf"
+echo server.bolt.tls_level=REQUIRED >"$work/conf/neo4j.conf"
+expect_refusal /conf/neo4j.conf --env NEO4J_AUTH=none --mount "type=bind,src=$work/conf,dst=/conf,options=rbind:ro"
 
 say "the first start takes the password"
 echo 'Ada' >"$work/import/people.csv"
@@ -132,12 +135,20 @@ done
 expect_answer Ada first-password "LOAD CSV FROM 'file:///people.csv' AS row CREATE (p:Person {name: row[0]}) RETURN p.name"
 expect_answer refused '' 'RETURN 1'
 ctr task exec --exec-id health "$name" sh -c 'wget -q --spider http://localhost:7474 || exit 1'
-ctr task exec --exec-id link "$name" /bin/sh -c '[ "$(command -v cypher-shell)" -ef /bin/kotoba ]'
+shell() { ctr task exec --exec-id "shell-$RANDOM" "$name" cypher-shell -u neo4j "$@" </dev/null; }
+[[ $(shell -p first-password -a bolt://localhost:7687 'MATCH (p) RETURN p.name AS name, 1 AS one;') == $'name, one\n"Ada", 1' ]] ||
+  die "cypher-shell has given another answer"
+shell -p first-password
+if shell -p wrong-password 'RETURN 1' 2>/dev/null || shell -p first-password 'RETURN 1 / 0' 2>/dev/null; then
+  die "cypher-shell has hidden a failure"
+fi
+[[ $(ctr task exec --exec-id user "$name" cat /proc/1/status | grep -cP '^[UG]id:(\t7474){4}$') == 2 ]] || die "the database runs as root"
 ctr task exec --exec-id query "$name" sh -c 'KOTOBA_PASSWORD=first-password kotoba --user neo4j query "RETURN 1"' >/dev/null
 [[ $(curl --silent --noproxy '*' --output /dev/null --write-out '%{http_code}' "http://$inside:7474/") == 200 ]] || die "port 7474 is not served"
 stop TERM
 
-say "a later start keeps the data and the password"
+say "a later start keeps the data and the password, also of a container that ran as root"
+chown -R 0:0 "$work/data"
 start --env NEO4J_AUTH=neo4j/second-password
 expect_answer Ada first-password 'MATCH (p:Person) RETURN p.name'
 expect_answer refused second-password 'RETURN 1'
@@ -146,5 +157,11 @@ stop KILL || true
 say "none turns the login off, also after a kill"
 start --env NEO4J_AUTH=none
 expect_answer Ada '' 'MATCH (p:Person) RETURN p.name'
+stop TERM
+
+say "a database that has never had a login takes new users without TLS"
+rm -r "$work/data/kotoba"
+start --env NEO4J_dbms_security_auth__enabled=false
+expect_answer '' '' "CREATE USER ada SET PASSWORD 'password of ada'"
 stop TERM
 say "the image has passed"

@@ -10,11 +10,12 @@ mod logging;
 mod serve;
 
 use std::io::{self, BufWriter, Stdout};
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 use futures::future::LocalBoxFuture;
-use kotoba_cli::{CliError, ClientArgs, Output};
+use kotoba_cli::{CliError, ClientArgs, CypherShell, Output};
 use rustix::fs::Mode;
 
 /// KotobaDB: a distributed property-graph database.
@@ -55,6 +56,18 @@ pub enum Command {
     Completion(completion::CompletionArgs),
 }
 
+/// Parses the arguments of this process, starts its log, and returns its work.
+pub fn of_this_process() -> LocalBoxFuture<'static, ExitCode> {
+    let program = std::env::args_os().next().map(PathBuf::from);
+    if program.is_some_and(|program| program.ends_with(CypherShell::NAME)) {
+        let shell = CypherShell::parse();
+        return Box::pin(async { exit_code_of(shell.run().await) });
+    }
+    let cli = Cli::parse();
+    cli.command.start_logging();
+    run(cli)
+}
+
 /// Runs the command and prints what it answers; an error goes to stderr with what to do about it.
 pub fn run(cli: Cli) -> LocalBoxFuture<'static, ExitCode> {
     Box::pin(async move {
@@ -63,11 +76,15 @@ pub fn run(cli: Cli) -> LocalBoxFuture<'static, ExitCode> {
             rustix::process::umask(Mode::RWXG | Mode::RWXO);
         }
         let done = cli.command.run(&cli.client, &mut output).await;
-        match done.and_then(|()| Ok(output.flush()?)) {
-            Ok(()) => ExitCode::SUCCESS,
-            Err(error) => error.report(&mut io::stderr()),
-        }
+        exit_code_of(done.and_then(|()| Ok(output.flush()?)))
     })
+}
+
+fn exit_code_of(outcome: Result<(), CliError>) -> ExitCode {
+    match outcome {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => error.report(&mut io::stderr()),
+    }
 }
 
 impl Command {

@@ -1,5 +1,6 @@
 //! One member that stands in for Neo4j's container image, in a compose file or in Testcontainers.
 
+mod account;
 mod variables;
 
 use std::collections::BTreeMap;
@@ -7,6 +8,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
+use kotoba_state::meta::ClientTls;
 use tracing::{info, warn};
 
 use self::variables::{Auth, Variables};
@@ -24,6 +26,8 @@ const MEMBER_FOLDER: &str = "kotoba";
 const FOLDERS_OF_NEO4J: [&str; 2] = ["databases", "transactions"];
 /// Compose files mount the files for `LOAD CSV` at one of these paths.
 const IMPORT_DIRECTORIES: [&str; 2] = ["/import", "/var/lib/neo4j/import"];
+/// Neo4j's image reads its settings and its certificates from these folders.
+const CONFIGURATION_DIRECTORIES: [&str; 4] = ["/conf", "/var/lib/neo4j/conf", "/ssl", "/var/lib/neo4j/certificates"];
 
 /// A member whose variables and data directory have been checked.
 pub struct Container {
@@ -34,7 +38,7 @@ pub struct Container {
 }
 
 impl Container {
-    /// Checks the variables and the data directory, and fills in the defaults of the image.
+    /// Checks the variables and the mounted folders, gives up the rights of root, and fills in the defaults of the image.
     pub fn prepare(mut settings: Settings, variables: BTreeMap<String, String>) -> anyhow::Result<Self> {
         let variables = Variables::read(&variables)?;
         if settings.peers.as_ref().is_some_and(|peers| !peers.is_empty()) {
@@ -51,7 +55,9 @@ impl Container {
                 volume.display()
             );
         }
+        refuse_files_of_neo4j(settings.tls.dir.as_deref())?;
         let data_dir = volume.join(MEMBER_FOLDER);
+        account::leave_root(&volume, &data_dir)?;
         let has_own_certificates = settings.tls.dir.is_some();
         if !has_own_certificates {
             // The lock keeps a second container on this volume from replacing the certificates of the first.
@@ -113,18 +119,42 @@ impl Container {
 
     /// As in Neo4j's image, the password applies only while the database has no users.
     async fn create_first_user(&self, member: &Member) -> anyhow::Result<()> {
-        let Auth::Password(password) = &self.variables.auth else {
-            return Ok(());
-        };
         let administrator = Administrator::of(member)?;
         if administrator.has_users().await? {
             return Ok(());
         }
+        let running = member.process.running().context("the member has stopped")?;
+        let requires_tls = running.catalogue.get().access.client_tls == ClientTls::Required;
         // The user comes last, so that an interrupted first start is repeated in full.
-        if !self.has_own_certificates {
+        if !self.has_own_certificates && !requires_tls {
             administrator.accept_passwords_without_tls().await?;
         }
-        administrator.set_password(password).await
+        match &self.variables.auth {
+            Auth::Password(password) => administrator.set_password(password).await,
+            Auth::None => Ok(()),
+        }
+    }
+}
+
+/// Refuses a mounted file of Neo4j, because it may require TLS or forbid writes. A member's own certificates may lie there.
+fn refuse_files_of_neo4j(own_certificates: Option<&Path>) -> anyhow::Result<()> {
+    let holds_own_certificates = |folder: &&str| own_certificates.is_some_and(|own| own.starts_with(folder));
+    let folders = CONFIGURATION_DIRECTORIES
+        .into_iter()
+        .filter(|folder| !holds_own_certificates(folder));
+    let entries = folders
+        .filter_map(|folder| std::fs::read_dir(folder).ok())
+        .flatten()
+        .flatten();
+    // Volumes and checkouts have hidden files of their own.
+    let visible = entries.filter(|entry| !entry.file_name().as_encoded_bytes().starts_with(b"."));
+    match visible.map(|entry| entry.path()).min() {
+        Some(path) => bail!(
+            "KotobaDB cannot apply {}, because it reads no settings and no certificates of Neo4j: remove this mount; \
+             docs/container.md lists the supported variables",
+            path.display()
+        ),
+        None => Ok(()),
     }
 }
 

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
+use encoding_rs::{Encoding, UTF_8};
 use encoding_rs_io::DecodeReaderBytesBuilder;
 use flate2::CrcReader;
 use flate2::read::{DeflateDecoder, MultiGzDecoder};
@@ -201,7 +201,7 @@ fn unzipped(path: &Path, counted: impl Fn(File) -> Counted<File>) -> io::Result<
     }))
 }
 
-/// A byte order mark says the encoding, whatever the user said; without one UTF-16 shows by its zeros.
+/// Decodes by the byte order mark, or else by the named encoding, or else as UTF-8.
 fn decoded(plain: Box<dyn Read + Send>, named: Option<&'static Encoding>) -> io::Result<Box<dyn Read + Send>> {
     let (first, all) = peek(plain)?;
     check_kind(&first)?;
@@ -211,12 +211,8 @@ fn decoded(plain: Box<dyn Read + Send>, named: Option<&'static Encoding>) -> io:
             "the archive holds another archive: unpack it first",
         ));
     }
-    let encoding = match first[..] {
-        [1..=255, 0, 1..=255, 0, ..] if named.is_none() => Some(UTF_16LE),
-        [0, 1..=255, 0, 1..=255, ..] if named.is_none() => Some(UTF_16BE),
-        // A decoder would replace what is not UTF-8; the rows report it, with its line.
-        _ => named.filter(|named| *named != UTF_8),
-    };
+    // A decoder would replace what is not UTF-8; the rows report it, with its line.
+    let encoding = named.filter(|named| *named != UTF_8);
     let mut builder = DecodeReaderBytesBuilder::new();
     builder
         .encoding(encoding)
@@ -285,8 +281,8 @@ mod tests {
             ([b"\xef\xbb\xbf", TEXT.as_bytes()].concat(), None),
             (utf_16(false, true), None),
             (utf_16(true, true), None),
-            (utf_16(false, false), None),
-            (utf_16(true, false), None),
+            (utf_16(false, false), Some(encoding_rs::UTF_16LE)),
+            (utf_16(true, false), Some(encoding_rs::UTF_16BE)),
             (windows.into_owned(), Some(encoding_rs::WINDOWS_1252)),
             (gz(TEXT.as_bytes()), None),
             (zip(&[("people.csv", TEXT.as_bytes())]), None),

@@ -46,7 +46,7 @@ pub(super) struct Dialect {
     /// Read the fields that a row omits at its end as missing values
     #[arg(long)]
     pub fill_short_rows: bool,
-    /// Text encoding of the files if it is not UTF-8 or UTF-16, such as windows-1252 or gbk
+    /// Text encoding of the files if they are not UTF-8 and have no byte order mark, such as windows-1252 or utf-16le
     #[arg(long, alias = "input-encoding", value_name = "NAME", value_parser = parse_encoding)]
     pub encoding: Option<&'static Encoding>,
     /// Number of lines to skip above the header, such as a title; not needed if the header has :ID or :START_ID

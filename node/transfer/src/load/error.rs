@@ -145,7 +145,10 @@ pub enum LayoutError {
     MatrixSize { line: u64, declared: u64, found: u64 },
     #[error("the file is a tar archive: unpack it, and load the unpacked files")]
     Tar,
-    #[error("the file is binary, and in none of the formats that can be loaded: convert it to CSV or Parquet")]
+    #[error(
+        "the file is binary, or UTF-16 without a byte order mark: convert it to CSV or Parquet, or add --encoding \
+         utf-16le or --encoding utf-16be"
+    )]
     Binary,
     #[error("the file is {0}, which cannot be loaded: convert it to {1}")]
     Unsupported(&'static str, &'static str),

@@ -4,7 +4,7 @@ use std::io::{self, Read};
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
 
-use encoding_rs::Encoding;
+use encoding_rs::{Encoding, UTF_8};
 use regex::bytes::Regex;
 
 use super::error::{LayoutError, LoadError};
@@ -51,7 +51,8 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
     static NETWORKX: LazyLock<Regex> = LazyLock::new(|| pattern(r#"^\s*\{\s*"directed"\s*:\s*\w+,\s*"multigraph""#));
     static SECOND_LINE: LazyLock<Regex> = LazyLock::new(|| pattern(r"\}\s*[\r\n]\s*\{"));
     static OTHER_ARRAY: LazyLock<Regex> = LazyLock::new(|| pattern(r#"^\s*\[\s*(\[\s*[-\d"]|\]\s*$)"#));
-    static BINARY: LazyLock<Regex> = LazyLock::new(|| pattern(r"(?-u)^([^\n\x00]*\x00){4}"));
+    // In UTF-16, the end of the first line has a zero byte even if no other character has.
+    static BINARY: LazyLock<Regex> = LazyLock::new(|| pattern(r"(?-u)^[^\n]*\n?\x00"));
     static CYPHER: LazyLock<Regex> = LazyLock::new(|| {
         pattern(
             r"^(\s*//.*\n|\s*/\*(?s:.*?)\*/)*\s*(:begin\s|BEGIN\r?\n|(CREATE|UNWIND|MERGE) ([A-Z(\[].*[({]|\(\w*:))",
@@ -80,7 +81,7 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
     let refuse = |problem| Err(input.misunderstood(problem));
     if text.get(TAR_MARK_AT..).is_some_and(|rest| rest.starts_with(b"ustar")) && text.contains(&0) {
         refuse(LayoutError::Tar)
-    } else if BINARY.is_match(&text) {
+    } else if BINARY.is_match(&text) && encoding != Some(UTF_8) {
         refuse(LayoutError::Binary)
     } else if files::is_csv(&input.path) {
         // The first field of a table without a header may hold any text.
@@ -89,7 +90,7 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
         let declared = DECLARED
             .captures(&text)
             .and_then(|found| Encoding::for_label(&found[1]));
-        // UTF-16 is recognised by its bytes, and a declaration of it may have outlived a conversion.
+        // A declaration of UTF-16 that could be read without a decoder has outlived a conversion.
         Ok(FileKind::GraphMl(
             declared.filter(|declared| declared.is_ascii_compatible()),
         ))

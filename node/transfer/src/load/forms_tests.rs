@@ -171,6 +171,28 @@ async fn files_in_other_encodings_are_read_or_say_what_to_do() {
 }
 
 #[tokio::test]
+async fn utf_16_without_a_byte_order_mark_needs_its_encoding() {
+    let dir = files(&[("h.csv", "id:ID\n")]);
+    let second_file = format!("h.csv,{}/f.csv=P", dir.path().display());
+    for (text, argument) in [("id:ID\n1\n", "f.csv=P"), ("1\n", &second_file)] {
+        for encoding in [encoding_rs::UTF_16LE, encoding_rs::UTF_16BE] {
+            let is_little_endian = encoding == encoding_rs::UTF_16LE;
+            let unit = |byte| if is_little_endian { [byte, 0] } else { [0, byte] };
+            std::fs::write(dir.path().join("f.csv"), Vec::from_iter(text.bytes().flat_map(unit))).unwrap();
+            let error = loaded(&dir, &[argument], &[], Dialect::default()).await.unwrap_err();
+            assert!(error.contains("--encoding utf-16le"), "{error}");
+            let named = Dialect {
+                encoding: Some(encoding),
+                ..Dialect::default()
+            };
+            if argument == "f.csv=P" {
+                assert_eq!(loaded(&dir, &[argument], &[], named).await.unwrap(), "P id=\"1\"\n");
+            }
+        }
+    }
+}
+
+#[tokio::test]
 async fn a_mapping_gives_files_without_a_header_their_columns() {
     let mapping = r#"
         [[nodes]]

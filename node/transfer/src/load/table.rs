@@ -94,8 +94,16 @@ impl Table {
             None => read_header(first, &mut rows)?,
         };
         for input in &inputs[1..] {
-            if matches!(recognise(input, dialect.encoding), Ok(FileKind::Parquet)) {
-                return Err(input.misunderstood(LayoutError::HeaderForParquet));
+            match recognise(input, dialect.encoding) {
+                Ok(FileKind::Parquet) => return Err(input.misunderstood(LayoutError::HeaderForParquet)),
+                Err(
+                    error @ LoadError::Layout {
+                        problem: LayoutError::Binary,
+                        ..
+                    },
+                ) => return Err(error),
+                // The first row of a later file may look like another format.
+                _ => {}
             }
             // A folder may hold different tables, whose headers would be loaded as rows.
             if has_header && first.is_part && read_header(input, &mut open(input, dialect)?.0)?.0 != header {

@@ -13,6 +13,7 @@ use super::document::graphml::IdProperty;
 use super::error::LayoutError;
 use super::field::{Decimal, parse_date_format};
 use super::mapping::Mapping;
+use super::pattern;
 
 /// What divides columns in files that people bring.
 pub(super) const DELIMITERS: [char; 4] = [',', ';', '\t', '|'];
@@ -224,9 +225,7 @@ fn is_padded(text: &[u8], delimiter: u8) -> bool {
 
 /// How many lines stand above a header that shows by its roles: a title, or comments.
 pub(super) fn lines_above_header(beginning: &[u8]) -> u16 {
-    static ROLE: LazyLock<Regex> = LazyLock::new(|| {
-        Regex::new(r#":(START_)?ID(\([^)]*\))?(\{[^}]*\})?"?\s*([,;\t|]|$)"#).expect("the pattern is valid")
-    });
+    static ROLE: LazyLock<Regex> = LazyLock::new(|| pattern(r#":(START_)?ID(\([^)]*\))?(\{[^}]*\})?"?\s*([,;\t|]|$)"#));
     let mut lines = beginning.split(|byte| *byte == b'\n').take(COMPARED_LINES);
     let Some(header) = lines.clone().position(|line| ROLE.is_match(line)) else {
         return 0;

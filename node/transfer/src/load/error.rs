@@ -140,7 +140,7 @@ pub enum LayoutError {
     HeaderWidth { found: usize, expected: usize },
     #[error(
         "line {line} declares {declared} entries, but the matrix has {found}: download the file again, or load it as it \
-         is with --skip-lines {line}"
+         is with --skip-lines {line}, and also with --start-label and --end-label if it is not square"
     )]
     MatrixSize { line: u64, declared: u64, found: u64 },
     #[error("the file is a tar archive: unpack it, and load the unpacked files")]

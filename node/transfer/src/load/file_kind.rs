@@ -10,6 +10,7 @@ use regex::bytes::Regex;
 use super::error::{LayoutError, LoadError};
 use super::files;
 use super::input::Input;
+use super::pattern;
 use super::records::RecordSyntax;
 
 /// Comments and a document type may come before the first element of XML.
@@ -30,10 +31,6 @@ pub(super) enum FileKind {
     Exported,
     /// This has the encoding that the file declares.
     GraphMl(Option<&'static Encoding>),
-}
-
-fn pattern(text: &str) -> Regex {
-    Regex::new(text).expect("the pattern is valid")
 }
 
 /// Fails for the formats that are known, but cannot be loaded.
@@ -79,6 +76,7 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
     let text = beginning(&mut input.text(encoding, &Arc::default())?, TEXT_BYTES);
     let text = text.map_err(|error| input.unreadable(error))?;
     let refuse = |problem| Err(input.misunderstood(problem));
+    let has_one_object = !SECOND_LINE.is_match(&text) && !files::is_json_lines(&input.path);
     if text.get(TAR_MARK_AT..).is_some_and(|rest| rest.starts_with(b"ustar")) && text.contains(&0) {
         refuse(LayoutError::Tar)
     } else if BINARY.is_match(&text) && encoding != Some(UTF_8) {
@@ -104,7 +102,7 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
         Ok(FileKind::ApocJson)
     } else if JSON.is_match(&text) && text.trim_ascii_start().starts_with(b"[") {
         Ok(FileKind::Json(RecordSyntax::JsonArray))
-    } else if JSON.is_match(&text) && NODE_LINK.is_match(&text) && !SECOND_LINE.is_match(&text) {
+    } else if JSON.is_match(&text) && NODE_LINK.is_match(&text) && has_one_object {
         Ok(FileKind::NodeLink)
     } else if JSON.is_match(&text) && JSON_LINE.is_match(&text) {
         Ok(FileKind::Json(RecordSyntax::JsonLines))
@@ -118,6 +116,15 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
         refuse(LayoutError::Script)
     } else {
         Ok(FileKind::Csv)
+    }
+}
+
+/// Fails if a file that follows a text file is not text. Its first row may look like any other format.
+pub(super) fn check_later_file(input: &Input, encoding: Option<&'static Encoding>) -> Result<(), LoadError> {
+    match recognise(input, encoding) {
+        Ok(FileKind::Parquet) => Err(input.misunderstood(LayoutError::HeaderForParquet)),
+        Err(LoadError::Layout { problem, .. }) if problem == LayoutError::Binary => Err(input.misunderstood(problem)),
+        _ => Ok(()),
     }
 }
 

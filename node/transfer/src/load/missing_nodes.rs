@@ -10,7 +10,9 @@ use kotoba_proto::value::ValueType;
 
 use super::error::{LayoutError, LoadError, RowError, excerpt};
 use super::field::is_usual_null;
-use super::ids;
+use super::guess::ends;
+use super::header;
+use super::ids::{self, Index};
 use super::layout::{EdgeLayout, End};
 use super::plan::{Plan, Source};
 use super::table::Table;
@@ -97,6 +99,33 @@ impl MissingNodes {
             notes,
         })
     }
+}
+
+/// Fails if the names of the ends suggest two kinds of nodes, and one id would make a single node of both.
+pub(super) fn refuse_two_kinds(sources: &[Source<EdgeLayout>]) -> Result<(), LoadError> {
+    let mut seen = Index::default();
+    for Source { table, layout } in sources {
+        let columns = [layout.start.columns[0], layout.end.columns[0]];
+        let names = columns.map(|column| &table.header[column]);
+        if header::has_ids(&table.header) || !layout.start.space.is_empty() || !ends::may_be_two_kinds(names) {
+            continue;
+        }
+        let at_both_ends = table.find(|record| {
+            [(0, 1), (1, 0)].into_iter().find_map(|(own, other)| {
+                let id = record.get(columns[own]).filter(|id| !table.notation.is_missing(id))?;
+                seen.insert(names[own], id)?;
+                seen.get(names[other], id).map(|_| excerpt(id))
+            })
+        })?;
+        if let Some(id) = at_both_ends {
+            return Err(table.input.misunderstood(LayoutError::ambiguous(
+                format!("the id {id:?} occurs in both {:?} and {:?}", names[0], names[1]),
+                "these are two kinds of nodes, add --start-label and --end-label",
+                "they are one kind, add --node-label",
+            )));
+        }
+    }
+    Ok(())
 }
 
 impl Template {

@@ -50,6 +50,7 @@ mod table;
 
 use std::io::{BufWriter, Stdout, Write};
 use std::path::{Path, PathBuf};
+use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -78,6 +79,11 @@ use kotoba_terminal::output::{Output, note};
 use kotoba_terminal::{CliError, ClientArgs};
 
 const CONCURRENCY: u16 = 32;
+
+/// Compiles a regular expression that is written in the source.
+fn pattern<R: FromStr<Err = regex::Error>>(text: &str) -> R {
+    text.parse().expect("the pattern is valid")
+}
 
 /// Load nodes and relationships from edge lists, from CSV, Parquet, JSON or GraphML files, or from APOC's exports
 #[derive(Debug, Args)]
@@ -327,6 +333,9 @@ impl LoadArgs {
             &plan.edge_lists
         };
         let (label, id_type) = (self.node_label.as_deref(), self.dialect.id_type.as_ref());
+        if label.is_none() && self.mapping.is_none() {
+            missing_nodes::refuse_two_kinds(sources)?;
+        }
         plan.missing_nodes = MissingNodes::of(&plan, sources.clone(), label, id_type)?;
         plan.notes.append(&mut plan.missing_nodes.notes);
         if let Some(problem) = self.option_without_effect(&plan) {

@@ -24,6 +24,7 @@ use super::error::RowError;
 use super::field::warning::has_large_integer;
 use super::parquet::parts::ColumnUse;
 use super::parquet::{Cell, names_in, plain_text};
+use super::pattern;
 use super::table::Header;
 
 const MAX_KEYS: usize = 65_536;
@@ -233,9 +234,7 @@ fn networkx_entries(line: &[u8]) -> Result<Entries, String> {
 /// Rewrites the quotes, constants and tuples of a Python literal. Whatever else JSON lacks stays, and is refused later.
 fn python_as_json(mut rest: &str) -> String {
     // NumPy 2 prints its scalars as `np.float64(0.5)` and `np.True_`.
-    static NUMPY: LazyLock<Regex> = LazyLock::new(|| {
-        Regex::new(r"np\.(?:(?:float|u?int)\d+\(([^()]*)\)|(True|False)_)").expect("the pattern is valid")
-    });
+    static NUMPY: LazyLock<Regex> = LazyLock::new(|| pattern(r"np\.(?:(?:float|u?int)\d+\(([^()]*)\)|(True|False)_)"));
     let mut json = String::new();
     let constants = |text: &str| {
         NUMPY

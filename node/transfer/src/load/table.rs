@@ -12,7 +12,7 @@ use super::edge_list::lines::{AsCsv, Separation};
 use super::edits::Edits;
 use super::error::{LayoutError, LoadError};
 use super::field::Notation;
-use super::file_kind::{FileKind, recognise};
+use super::file_kind::{FileKind, check_later_file, recognise};
 use super::header;
 use super::input::Input;
 use super::parquet::ParquetRows;
@@ -94,17 +94,7 @@ impl Table {
             None => read_header(first, &mut rows)?,
         };
         for input in &inputs[1..] {
-            match recognise(input, dialect.encoding) {
-                Ok(FileKind::Parquet) => return Err(input.misunderstood(LayoutError::HeaderForParquet)),
-                Err(
-                    error @ LoadError::Layout {
-                        problem: LayoutError::Binary,
-                        ..
-                    },
-                ) => return Err(error),
-                // The first row of a later file may look like another format.
-                _ => {}
-            }
+            check_later_file(input, dialect.encoding)?;
             // A folder may hold different tables, whose headers would be loaded as rows.
             if has_header && first.is_part && read_header(input, &mut open(input, dialect)?.0)?.0 != header {
                 return Err(input.misunderstood(LayoutError::OtherHeader(first.path.display().to_string())));
@@ -266,14 +256,24 @@ impl Table {
         self.header.len() - self.edits.partition.len()
     }
 
-    /// Shows each row to `look` until that returns false. Bad rows are passed over, because the load reports them.
+    /// Shows each row to `look` until that returns false.
     pub(super) fn scan(&self, mut look: impl FnMut(&StringRecord) -> bool) -> Result<(), LoadError> {
+        self.find(|record| (!look(record)).then_some(())).map(drop)
+    }
+
+    /// Returns the first value that `look` finds in a row. Bad rows are passed over, because the load reports them.
+    pub(super) fn find<T>(&self, mut look: impl FnMut(&StringRecord) -> Option<T>) -> Result<Option<T>, LoadError> {
         let (mut rows, mut record) = (self.rows(&Arc::default())?, StringRecord::new());
         loop {
             match rows.next(&mut record).map_err(|source| self.input.unreadable(source))? {
-                Next::Row { .. } if !self.is_header(&record) && !look(&record) => return Ok(()),
+                Next::Row { .. }
+                    if !self.is_header(&record)
+                        && let Some(found) = look(&record) =>
+                {
+                    return Ok(Some(found));
+                }
                 Next::Row { .. } | Next::Bad { .. } => {}
-                Next::End => return Ok(()),
+                Next::End => return Ok(None),
             }
         }
     }

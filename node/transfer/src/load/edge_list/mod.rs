@@ -12,7 +12,7 @@ use self::outline::{Outline, fields};
 use super::dialect::Dialect;
 use super::error::{LayoutError, LoadError};
 use super::field::{Decimal, is_usual_null};
-use super::file_kind::{FileKind, recognise};
+use super::file_kind::{FileKind, check_later_file, recognise};
 use super::guess::ends;
 use super::guess::roles::{self, Roles};
 use super::input::Input;
@@ -99,9 +99,12 @@ pub(super) fn tables(
         }
     });
     let mut tables = first.for_each_of(inputs);
-    // Each matrix has its own line of sizes.
-    for table in tables[1..].iter_mut().filter(|_| outline.has_banner) {
-        table.skipped_lines = Outline::of(&table.input, dialect)?.skipped_lines;
+    for table in &mut tables[1..] {
+        check_later_file(&table.input, dialect.encoding)?;
+        // Each matrix has its own line of sizes.
+        if outline.has_banner {
+            table.skipped_lines = Outline::of(&table.input, dialect)?.skipped_lines;
+        }
     }
     Ok(tables)
 }
@@ -157,8 +160,12 @@ fn fitting_comment(outline: &Outline, first_row: &Header) -> Option<Comment> {
     let names: Header = fields(text).collect();
     let is_delimited = text.contains('\t') || !text.contains(' ');
     let pairs = ends::named_pairs(&names);
-    // Two names matter only if they reverse the ends. Later rows may have a weight that they do not name.
-    let is_header = pairs == [[1, 0]] || names.len() > ENDS.len() && (is_delimited || !pairs.is_empty());
+    let is_header = match Vec::from_iter(&names)[..] {
+        [] | [_] => false,
+        // Later rows may have a weight that two names lack, so these count only if they change the meaning of the ends.
+        [start, end] => pairs == [[1, 0]] || is_delimited && ends::may_be_two_kinds([start, end]),
+        _ => is_delimited || !pairs.is_empty(),
+    };
     let is_surplus_empty = first_row.iter().skip(names.len()).all(str::is_empty);
     let fits = names.len() <= first_row.len() && is_surplus_empty && !names.iter().any(are_numbers);
     fits.then_some(Comment {

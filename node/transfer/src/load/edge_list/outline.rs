@@ -12,6 +12,7 @@ use super::lines::{Separation, are_numbers, is_comment, read_line};
 use crate::load::dialect::{DELIMITERS, Dialect, Format};
 use crate::load::error::{LayoutError, LoadError, excerpt};
 use crate::load::input::Input;
+use crate::load::pattern;
 
 /// A header is looked for in so many lines.
 const FIRST_LINES: usize = 10;
@@ -183,8 +184,4 @@ pub(super) fn fields(line: &str) -> impl Iterator<Item = &str> {
         .split(separator.unwrap_or(' '))
         .map(|field| field.trim().trim_matches('"'));
     fields.filter(|field| !field.is_empty())
-}
-
-fn pattern(text: &str) -> Regex {
-    Regex::new(text).expect("the pattern is valid")
 }

@@ -6,6 +6,7 @@ use kotoba_proto::value::ValueType;
 use regex::bytes::Regex;
 
 use super::{Defaults, Notation, brackets, list};
+use crate::load::pattern;
 
 pub(in crate::load) const LARGE_INTEGER: &str =
     "an integer of more than 64 bits in JSON is loaded as the nearest float";
@@ -64,10 +65,8 @@ pub(in crate::load) fn about_quoted(text: &str) -> Option<&'static str> {
 
 /// Returns whether JSON has an integer that does not fit into 64 bits.
 pub(in crate::load) fn has_large_integer(json: &[u8]) -> bool {
-    static LONG: LazyLock<Regex> =
-        LazyLock::new(|| Regex::new(r"(^|[\s\[:,-])[0-9]{19}").expect("the pattern is valid"));
-    static TOKEN: LazyLock<Regex> =
-        LazyLock::new(|| Regex::new(r#"(?s-u)"([^"\\]|\\.)*"|[-+.0-9eE]+"#).expect("the pattern is valid"));
+    static LONG: LazyLock<Regex> = LazyLock::new(|| pattern(r"(^|[\s\[:,-])[0-9]{19}"));
+    static TOKEN: LazyLock<Regex> = LazyLock::new(|| pattern(r#"(?s-u)"([^"\\]|\\.)*"|[-+.0-9eE]+"#));
     let is_large = |token: &str| {
         let digits = token.strip_prefix('-').unwrap_or(token);
         !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit()) && token.parse::<i64>().is_err()

@@ -10,6 +10,7 @@ use regex::Regex;
 
 use super::roles::{first_named, simplified};
 use crate::load::field::{Decimal, is_usual_null};
+use crate::load::pattern;
 use crate::load::table::Header;
 
 /// The usual names of ends, as [`simplified`] gives them.
@@ -75,6 +76,19 @@ pub(super) fn of(header: &Header, rows: &[StringRecord], is_edge_list: bool) -> 
     (is_edge_list && is_clear).then_some([first, first + 1])
 }
 
+/// Returns whether the names of two ends differ by more than a direction, as `userId` and `movieId` do.
+///
+/// The pairs `user1` and `user2`, `page_a` and `page_b`, and `src_ip` and `dst_ip` each name one kind of node.
+pub(in crate::load) fn may_be_two_kinds(names: [&str; 2]) -> bool {
+    static WORD: LazyLock<Regex> = LazyLock::new(|| pattern(r"\p{Lu}?[\p{Ll}\p{Lo}]+|\p{Lu}+"));
+    let is_direction = |word: &str| word.len() == 1 || word == "origin" || PAIRS.as_flattened().contains(&word);
+    let [start, end] = names.map(|name| {
+        let words = WORD.find_iter(name).map(|word| word.as_str().to_lowercase());
+        Vec::from_iter(words.filter(|word| !is_direction(word)))
+    });
+    start != end && named_pairs(&Header::from(names.as_slice())).is_empty()
+}
+
 fn is_row_id(column: &str) -> bool {
     ROW_IDS.contains(&simplified(column).as_str()) || names_the_relationship(column)
 }
@@ -130,8 +144,7 @@ enum Kind {
 impl<'a> Values<'a> {
     fn of(rows: &'a [StringRecord], column: usize) -> Self {
         static TIME: LazyLock<Regex> = LazyLock::new(|| {
-            let pattern = r"^(\d{4}[-/]\d\d?[-/]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4}|\d\d?:\d\d(:\d\d(\.\d+)?)?)([T ]|$)";
-            Regex::new(pattern).expect("the pattern is valid")
+            pattern(r"^(\d{4}[-/]\d\d?[-/]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4}|\d\d?:\d\d(:\d\d(\.\d+)?)?)([T ]|$)")
         });
         let texts = rows.iter().filter_map(|row| row.get(column));
         let texts = texts.filter(|text| !text.is_empty() && !is_usual_null(text));

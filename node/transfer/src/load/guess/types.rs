@@ -10,6 +10,7 @@ use crate::load::error::{LoadError, excerpt};
 use crate::load::field::{Decimal, Defaults, Notation, is_usual_null};
 use crate::load::ids;
 use crate::load::layout::Layout;
+use crate::load::pattern;
 use crate::load::table::Table;
 
 /// A float holds every integer up to this one.
@@ -241,8 +242,4 @@ fn type_of(text: &str, notation: &Notation) -> ValueType {
     };
     let read = notation.read(&candidate, &Defaults::default(), text, ';');
     read.map_or(ValueType::String, |_| candidate)
-}
-
-fn pattern(text: &str) -> Regex {
-    Regex::new(text).expect("the pattern is valid")
 }

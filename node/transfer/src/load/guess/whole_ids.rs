@@ -8,14 +8,13 @@ use regex::Regex;
 use super::types::MAX_EXACT_INTEGER;
 use crate::load::error::LoadError;
 use crate::load::ids;
+use crate::load::pattern;
 use crate::load::plan::{Plan, Source};
 use crate::load::table::Table;
 
 /// Returns the integer that pandas or NumPy has written as a float.
 pub(in crate::load) fn from_float(text: &str) -> Option<i64> {
-    static FLOAT: LazyLock<Regex> = LazyLock::new(|| {
-        Regex::new(r"^-?((0|[1-9][0-9]*)\.0|[0-9]\.[0-9]{18}e\+[0-9]{2})$").expect("the pattern is valid")
-    });
+    static FLOAT: LazyLock<Regex> = LazyLock::new(|| pattern(r"^-?((0|[1-9][0-9]*)\.0|[0-9]\.[0-9]{18}e\+[0-9]{2})$"));
     let float = text.parse::<f64>().ok().filter(|_| FLOAT.is_match(text))?;
     (float.fract() == 0.0 && float.abs() < MAX_EXACT_INTEGER as f64).then_some(float as i64)
 }

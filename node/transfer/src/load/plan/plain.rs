@@ -85,7 +85,7 @@ impl Plan {
         let with_roles = with_roles.map_err(|problem| first.input.misunderstood(problem))?;
         let has_type_column = header::has_role(&with_roles, "TYPE");
         let edge_type = edge_type.or_else(|| (!has_type_column).then(|| DEFAULT_TYPE.to_owned()));
-        let spaces = self.end_spaces(first, is_edge_list, arguments)?;
+        let spaces = self.end_spaces(first, arguments)?;
         self.used.edge_roles = true;
         self.note_roles(first, &with_roles);
         self.add(tables, arguments.type_guess(true), |_, separator| {
@@ -96,12 +96,7 @@ impl Plan {
     }
 
     /// Returns the id spaces of the start and end nodes. A space is named by the label of its nodes.
-    fn end_spaces(
-        &mut self,
-        table: &Table,
-        is_edge_list: bool,
-        arguments: &Arguments,
-    ) -> Result<[String; 2], LoadError> {
+    fn end_spaces(&mut self, table: &Table, arguments: &Arguments) -> Result<[String; 2], LoadError> {
         let has_labels = arguments.node_label.is_some() || !self.nodes.is_empty();
         let spaces = match (arguments.roles.end_labels(), table.end_labels) {
             (Some(given), _) => given,
@@ -114,16 +109,7 @@ impl Plan {
                 ));
                 [start, end]
             }
-            (None, None) => {
-                if is_edge_list && !has_labels && !roles::has_ends(&table.header) {
-                    self.note(format!(
-                        "{}: both ends share one set of ids; if they are two kinds of nodes, add --start-label and \
-                         --end-label",
-                        table.name()
-                    ));
-                }
-                ["", ""]
-            }
+            (None, None) => ["", ""],
         };
         Ok(spaces.map(str::to_owned))
     }

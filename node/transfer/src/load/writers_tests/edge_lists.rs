@@ -24,8 +24,37 @@ async fn two_kinds_of_nodes_have_their_own_ids() {
     }
     let refused = edge_list(konect, "--node-label A").await.unwrap_err();
     assert!(refused.contains("--start-label"), "{refused}");
-    let ratings = edge_list("userId,movieId\n1,1\n", "").await.unwrap();
-    ratings.assert_says(&["--start-label"]);
+}
+
+#[tokio::test]
+async fn an_id_at_both_ends_needs_a_label_if_the_header_may_name_two_kinds() {
+    for header in ["userId,movieId", "user_id,friend_id", "#user,item", "USER,TAG"] {
+        let content = format!("{header}\n1,2\n2,3\n");
+        let refused = edge_list(&content, "").await.unwrap_err();
+        let options = "add --start-label and --end-label; if they are one kind, add --node-label";
+        assert!(refused.contains(options), "{refused}");
+        for (options, nodes) in [("--node-label A", 3), ("--start-label A --end-label B", 4)] {
+            assert_eq!(edge_list(&content, options).await.unwrap().graph.len(), nodes + 2);
+        }
+    }
+    for header in ["u,v", "user1,user2", "pageA,pageB", "src_ip,dst_ip", "fromid,toid"] {
+        assert_eq!(edge_list(&format!("{header}\n1,1\n"), "").await.unwrap().ends, ["1>1"]);
+    }
+    assert_eq!(edge_list("user,movie\n1,2\n1,3\n", "").await.unwrap().graph.len(), 5);
+    let parts = [("n", "id\n1\n"), ("a", "user,movie\n1,2\n"), ("b", "2,3\n")];
+    for command in [
+        "--nodes @n=Movie --edge-list @a,@b",
+        "--relationships @a,@b --start-column user --end-column movie --create-missing-nodes",
+    ] {
+        let refused = of_files(&parts, command).await.unwrap_err();
+        assert!(refused.contains(r#"b: the id "2" occurs in both"#), "{refused}");
+    }
+}
+
+#[tokio::test]
+async fn a_later_file_in_utf_16_is_not_misread() {
+    let refused = of_files(&[("a", "1 2\n"), ("b", "2\0 \x003\0")], "--edge-list @a,@b").await;
+    assert!(refused.unwrap_err().contains("--encoding utf-16le"));
 }
 
 #[tokio::test]
@@ -147,7 +176,7 @@ async fn a_line_with_two_meanings_is_refused_with_the_option_for_each() {
         ),
         (
             "%%MatrixMarket matrix coordinate\n3 3 2\n2 1\n",
-            ["declares 2 entries", "--skip-lines 2"],
+            ["declares 2 entries", "--skip-lines 2, and also with --start-label"],
         ),
         (
             "%%MatrixMarket matrix array real general\n1 1\n5\n",

@@ -54,6 +54,8 @@ async fn a_node_without_an_id_is_named_by_its_position() {
 async fn json_lines_may_have_a_key_named_links() {
     let lines = "{\"id\":1,\"links\":[{\"a\":1}]}\n{\"id\":2}\n";
     assert_eq!(outcome(lines, "@f").await, r#"Node id=1 links=[{"a":1}]; Node id=2"#);
+    let one_line = of_files(&[("f.jsonl", r#"{"id":1,"nodes":[{"id":2}]}"#)], "@f.jsonl").await;
+    assert_eq!(one_line.unwrap().graph, [r#"Node id=1 nodes=[{"id":2}]"#]);
 }
 
 #[tokio::test]

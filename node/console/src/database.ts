@@ -1,7 +1,9 @@
 // Statements over Bolt, at the member that gave the page or, when that goes away, at another.
+// A page serves one user in its lifetime. It is reloaded when a login ends, so that nothing of that user remains.
 
-import { signal } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
 import neo4j, { type AuthToken, type Driver, type ResultSummary } from "neo4j-driver-lite";
+import { canonicalName } from "./databases/target";
 import { messageOf } from "./text";
 import type { Rows } from "./values";
 
@@ -19,11 +21,27 @@ export const link = signal({ address: location.host, isUp: false });
 /** Tells of a member that has gone away. */
 export const notice = signal("");
 
-/** Set while the cluster asks for a login; the text says why the last one was refused. */
-export const asksForLogin = signal<{ refusal: string } | undefined>(undefined);
-export const user = signal("");
-/** The database of all statements. It is empty for the user's home database. */
-export const database = signal(new URLSearchParams(location.search).get("database")?.toLowerCase() ?? "");
+/** The state of the page's login. The user is empty where the cluster asks for none. */
+type Login =
+  | { state: "unknown" }
+  | { state: "needed"; refusal: string }
+  | { state: "accepted"; user: string }
+  | { state: "ended" };
+
+export const login = signal<Login>({ state: "unknown" });
+export const user = computed(() => (login.value.state === "accepted" ? login.value.user : ""));
+/** The database in which new scripts run. It is empty until the user's home database is known. */
+export const database = signal(canonicalName(new URLSearchParams(location.search).get("database") ?? ""));
+
+/** The graph that a statement reads. */
+export interface Scope {
+  database: string;
+  /** A time, a timestamp or a bookmark. It is empty or absent for the present. */
+  asOf?: string;
+}
+
+/** The scope of statements about the cluster, which must work whichever database has been dropped. */
+export const SYSTEM: Scope = { database: "system" };
 
 export interface Result {
   columns: string[];
@@ -32,12 +50,10 @@ export interface Result {
   summary?: ResultSummary<bigint>;
 }
 
-interface Limits {
+interface Options extends Scope {
   maxRows?: number;
   timeoutMs?: number;
   cancel?: AbortSignal;
-  metadata?: Record<string, string>;
-  inDatabase?: string;
   /** The driver of another member than the one in use. */
   through?: Driver;
 }
@@ -51,6 +67,9 @@ let token: AuthToken = { scheme: "none", credentials: "" };
 let driver = open();
 let checking: Promise<void> | undefined;
 let gone: string | undefined;
+/** The reason for which the login before the last reload has ended. */
+const earlierRefusal: string = history.state?.refusal ?? "";
+history.replaceState(null, "");
 
 /** The drivers that ask the other members for their samples, by address. */
 const otherDrivers = new Map<string, Driver>();
@@ -74,12 +93,16 @@ function open(address = addresses[0]): Driver {
 export async function logIn(name: string, password: string) {
   await checking?.catch(() => {});
   abandonDriver();
-  otherDrivers.forEach((other) => other.close().catch(() => {}));
-  otherDrivers.clear();
   token = { scheme: "basic", principal: name, credentials: password };
   driver = open();
   await (checking = findMember().finally(() => (checking = undefined)));
-  user.value = name;
+}
+
+/** Ends the login, and begins a new page without the earlier database and view. The login form shows the refusal. */
+export function logOut(refusal = "") {
+  login.value = { state: "ended" };
+  history.replaceState({ refusal }, "", location.pathname);
+  location.reload();
 }
 
 /** A page that is not at a member's own address came through a proxy or a port-forward, and keeps to it. */
@@ -92,7 +115,8 @@ export function learnMembers(members: string[]) {
 
 /** Makes sure that a member answers. A statement is never sent twice, so this comes before it. */
 export function connect(): Promise<void> {
-  if (asksForLogin.value) return Promise.reject(new Error("Log in first."));
+  if (login.value.state === "needed" || login.value.state === "ended")
+    return Promise.reject(new Error("Log in first."));
   return (checking ??= findMember().finally(() => (checking = undefined)));
 }
 
@@ -102,22 +126,20 @@ async function findMember() {
     const address = addresses[0];
     try {
       // The chosen database may have been dropped, and a user may have no right to the home database.
-      await run(
-        `${OWN_PREFIX}CALL db.ping()`,
-        {},
-        { cancel: AbortSignal.timeout(PING_WITHIN_MS), inDatabase: "system" },
-      );
+      await run(`${OWN_PREFIX}CALL db.ping()`, {}, { ...SYSTEM, cancel: AbortSignal.timeout(PING_WITHIN_MS) });
       if (gone)
         notice.value =
           gone === address
             ? `The connection to ${gone} was lost, and is back.`
             : `The member at ${gone} does not answer. This page now asks ${address}.`;
       if (!link.value.isUp) link.value = { address, isUp: true };
-      asksForLogin.value = gone = undefined;
+      gone = undefined;
+      if (login.value.state === "unknown" || login.value.state === "needed")
+        login.value = { state: "accepted", user: token.principal ?? "" };
       return;
     } catch (error) {
-      if (codeOf(error).startsWith("Neo.ClientError.Security.")) {
-        asksForLogin.value = { refusal: token.scheme === "none" ? "" : messageOf(error) };
+      if (refusesLogin(error)) {
+        askForLogin(address, error);
         throw error;
       }
       if (codeOf(error).startsWith("Neo.")) reason = ` One has said: ${messageOf(error)}.`;
@@ -132,13 +154,30 @@ async function findMember() {
   throw new Error("No member answers, and nothing was sent.");
 }
 
+/** Returns whether an error refuses the login. The wrong passwords of another client do not end an accepted one. */
+function refusesLogin(error: unknown): boolean {
+  const code = codeOf(error);
+  if (code.endsWith(".AuthenticationRateLimit")) return login.value.state !== "accepted";
+  return code.startsWith("Neo.ClientError.Security.");
+}
+
+function askForLogin(address: string, error: unknown) {
+  if (login.value.state === "ended") return;
+  if (login.value.state === "accepted") return logOut("The cluster no longer accepts the earlier login.");
+  link.value = { address, isUp: true };
+  notice.value = "";
+  login.value = { state: "needed", refusal: token.scheme === "none" ? earlierRefusal : messageOf(error) };
+}
+
 /** Closing the session sends a RESET, which ends the statement at the member. */
 export function run(
   text: string,
-  parameters: object = {},
-  { maxRows = Infinity, timeoutMs, cancel, metadata, inDatabase = database.value, through = driver }: Limits = {},
+  parameters: object,
+  { database, asOf, maxRows = Infinity, timeoutMs, cancel, through = driver }: Options,
 ): Promise<Result> {
-  const [session, result] = [through.session({ database: inDatabase }), { columns: [], rows: [] } as Result];
+  const session = through.session({ database });
+  const metadata = asOf ? { "kotoba.asOf": asOf } : undefined;
+  const result: Result = { columns: [], rows: [] };
   let fail: (error: Error) => void;
   const onCancel = () => fail(cancel?.reason);
   const ran = new Promise<Result>((resolve, reject) => {
@@ -172,12 +211,12 @@ export function isForbidden(error: unknown): boolean {
 }
 
 /** For the console's own statements: an object for each row. */
-export async function records<T>(text: string, parameters: object = {}, limits: Limits = {}): Promise<T[]> {
+export async function records<T>(text: string, parameters: object, options: Options): Promise<T[]> {
   await connect();
-  const timeoutMs = limits.timeoutMs ?? 10_000;
+  const timeoutMs = options.timeoutMs ?? 10_000;
   const deadline = AbortSignal.timeout(2 * timeoutMs);
-  const cancel = limits.cancel ? AbortSignal.any([limits.cancel, deadline]) : deadline;
-  const { columns, rows } = await run(OWN_PREFIX + text, parameters, { ...limits, timeoutMs, cancel });
+  const cancel = options.cancel ? AbortSignal.any([options.cancel, deadline]) : deadline;
+  const { columns, rows } = await run(OWN_PREFIX + text, parameters, { ...options, timeoutMs, cancel });
   return rows.map((row) => Object.fromEntries(columns.map((name, at) => [name, row[at]])) as T);
 }
 
@@ -187,7 +226,7 @@ export async function recordsOfMembers<T>(text: string): Promise<T[]> {
   const answers = reachable.map((address, position) => {
     if (position > 0 && !otherDrivers.has(address)) otherDrivers.set(address, open(address));
     const through = position > 0 ? otherDrivers.get(address) : undefined;
-    return records<T>(text, {}, { inDatabase: "system", timeoutMs: 3_000, through }).catch(() => []);
+    return records<T>(text, {}, { ...SYSTEM, timeoutMs: 3_000, through }).catch(() => []);
   });
   return (await Promise.all(answers)).flat();
 }

@@ -1,9 +1,9 @@
 // The form that stands in for the views while the cluster asks for a login.
 
 import { useSignal } from "@preact/signals";
-import { asksForLogin, logIn } from "./database";
+import { logIn } from "./database";
 
-export function LoginForm() {
+export function LoginForm({ refusal }: { refusal: string }) {
   const isBusy = useSignal(false);
   const submit = async (event: SubmitEvent) => {
     event.preventDefault();
@@ -25,11 +25,7 @@ export function LoginForm() {
       <button class="primary" disabled={isBusy.value}>
         Log in
       </button>
-      {asksForLogin.value?.refusal ? (
-        <p role="alert">{asksForLogin.value.refusal}</p>
-      ) : (
-        <p>On Kubernetes the password of admin is in the Secret NAME-admin.</p>
-      )}
+      {refusal && <p role="alert">{refusal}</p>}
     </form>
   );
 }

@@ -1,7 +1,8 @@
 // What stays in this browser: theme, history, saved queries, colours and captions.
+// Everything but the theme belongs to one user.
 
 import { computed, effect, signal } from "@preact/signals";
-import { asksForLogin, user } from "./database";
+import { login, user } from "./database";
 
 const HISTORY_ENTRIES = 200;
 /** A longer statement has its data inside, and would fill the browser's storage. */
@@ -35,20 +36,31 @@ function stored<T>(name: string, fallback: T) {
   return value;
 }
 
-/** A list that each user of this browser has for themselves. */
-function ofUser<T>(name: string) {
-  const withoutLogin = stored<T[]>(name, []);
-  const byUser = stored<[string, T[]][]>(`${name}.users`, []);
+/** A value that each user of this browser has for themselves. */
+function ofUser<T>(name: string, fallback: T) {
+  const withoutLogin = stored(name, fallback);
+  const byUser = stored<[string, T][]>(`${name}.users`, []);
   return {
-    get value(): T[] {
-      if (!user.value) return asksForLogin.value ? [] : withoutLogin.value;
-      return byUser.value.find(([owner]) => owner === user.value)?.[1] ?? [];
+    get value(): T {
+      if (login.value.state !== "accepted") return fallback;
+      if (!user.value) return withoutLogin.value;
+      return byUser.value.find(([owner]) => owner === user.value)?.[1] ?? fallback;
     },
-    set value(list: T[]) {
-      if (!user.value) withoutLogin.value = list;
-      else byUser.value = [...byUser.value.filter(([owner]) => owner !== user.value), [user.value, list]];
+    set value(value: T) {
+      if (login.value.state !== "accepted") return;
+      if (!user.value) withoutLogin.value = value;
+      else byUser.value = [...byUser.value.filter(([owner]) => owner !== user.value), [user.value, value]];
+    },
+    /** Whether any user with a login has such a value. */
+    get hasUsers(): boolean {
+      return byUser.value.length > 0;
     },
   };
+}
+
+export interface SavedQuery {
+  name: string;
+  text: string;
 }
 
 export interface Style {
@@ -62,13 +74,15 @@ export interface Style {
   sizeBy?: string;
 }
 
-export const history = ofUser<string>("history");
-export const saved = stored<{ name: string; text: string }[]>("saved", []);
-export const styles = stored<Style[]>("styles", []);
+export const history = ofUser<string[]>("history", []);
+export const saved = ofUser<SavedQuery[]>("queries", []);
+/** The queries that releases up to 0.5 have saved for all users of this browser together. */
+export const savedWithoutOwner = stored<SavedQuery[]>("saved", []);
+export const styles = ofUser<Style[]>("styles", []);
 /** The labels of each database, in the order in which this browser has met them. */
-export const metLabels = stored<[database: string, labels: string[]][]>("labels.databases", []);
+export const metLabels = ofUser<[database: string, labels: string[]][]>("labels.databases", []);
 /** The sample graph was created from this browser, and its examples have not been hidden. */
-export const wantsExamples = stored("examples", false);
+export const wantsExamples = ofUser("examples", false);
 export const theme = stored<"light" | "dark" | "system">("theme", "system");
 
 const system = matchMedia("(prefers-color-scheme: dark)");
@@ -77,7 +91,11 @@ system.addEventListener("change", () => (isSystemDark.value = system.matches));
 export const isDark = computed(() => (theme.value === "system" ? isSystemDark.value : theme.value === "dark"));
 effect(() => void (document.documentElement.style.colorScheme = isDark.value ? "dark" : "light"));
 
+export function mayHoldCredential(text: string): boolean {
+  return CREDENTIALS.some((pattern) => pattern.test(text));
+}
+
 export function remember(text: string) {
-  if (text.length > KEPT_CHARACTERS || CREDENTIALS.some((pattern) => pattern.test(text))) return;
+  if (text.length > KEPT_CHARACTERS || mayHoldCredential(text)) return;
   history.value = [text, ...history.value.filter((other) => other !== text)].slice(0, HISTORY_ENTRIES);
 }

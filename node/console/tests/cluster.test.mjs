@@ -2,11 +2,10 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { host, kill, member, open, picture, query, result, run, shows, until } from "./rig.mjs";
+import { host, kill, member, open, openView, picture, query, region, result, run, shows, until } from "./rig.mjs";
 
 const peers = [0, 1, 2].map((number) => `${host}:${7600 + number}`);
 const members = [0, 1, 2].map((number) => member(number, "--peers", peers.join()));
-const region = (page, name) => page.getByRole("region", { name });
 await until(() => query("MERGE (:Kept {name: 'still here'})"));
 
 test("an index that is being built shows its progress", async (t) => {
@@ -36,7 +35,7 @@ test("an index that is being built shows its progress", async (t) => {
 test("statements are shown while they run, and summed without their literals afterwards", async (t) => {
   const page = await open(t, `http://${host}:7680/#statements`);
   const sleeping = query("CALL apoc.util.sleep(6000) RETURN '<b>text</b>'");
-  await shows(region(page, "Running"), /sleep\(6000\) RETURN '<b>text<\/b>'/);
+  await shows(region(page, "Open transactions"), /sleep\(6000\) RETURN '<b>text<\/b>'/);
   await Promise.all([sleeping, query("CALL apoc.util.sleep(1) RETURN 'other'")]);
   await shows(region(page, "Statistics"), /CALL apoc\.util\.sleep\(\?\) RETURN \?\s+neo4j\s+2\s/);
   await picture(page, "statements");
@@ -45,9 +44,11 @@ test("statements are shown while they run, and summed without their literals aft
 test("a member that joins appears, and the partition is seen to be split and to move to it", async (t) => {
   const page = await open(t, `http://${host}:7680/#cluster`);
   await shows(region(page, "Health"), /^Healthy[^]*3 members/);
-  member(3, "--peers", peers.join());
+  const list = await open(t, `http://${host}:7680/#databases`);
+  await shows(region(list, "Moves"), /No partition is moving/);
+  members.push(member(3, "--peers", peers.join()));
   await shows(region(page, "Members"), /m4/);
-  await shows(region(page, "Moves"), /Partition \d+ from m\d to m4/);
+  await Promise.all([page, list].map((view) => shows(region(view, "Moves"), /Partition \d+ from m\d to m4/)));
   await picture(page, "moves");
   await shows(region(page, "Health"), /4 members, 8 partitions/);
   await shows(region(page, "Moves"), /No partition is moving/);
@@ -82,4 +83,21 @@ test("when its member is killed the page says so, and goes on by another", async
   await page.getByRole("link", { name: "Query" }).click();
   await run(page, "MATCH (k:Kept) SET k.seen = true RETURN k.name");
   await shows(result(page), /1 property set[^]*still here/);
+  await openView(page, "Databases");
+  await shows(region(page, "Databases"), /neo4j\s+online\s+read-write\s+60,001/);
+  await openView(page, "Statements");
+  await shows(region(page, "Open transactions"), /A member does not answer/);
+});
+
+test("without a majority, and without any member, Databases says what it does not know", async (t) => {
+  const page = await open(t, `http://${host}:7683/#databases`);
+  const main = page.getByRole("main");
+  const claims = /online|No index is being built|No partition is moving|No backup is running/;
+  await shows(main, /online[^]*No index is being built[^]*No partition is moving[^]*No backup is running/);
+  await Promise.all([members[1], members[2]].map(kill));
+  await until(async () => assert.doesNotMatch(await main.innerText(), claims));
+  await picture(page, "no-majority");
+  await kill(members[3]);
+  await shows(main, /(Not known: No member answers[^]*){4}/);
+  await picture(page, "outage");
 });

@@ -24,11 +24,15 @@ test("the first visit leads to a graph and a query, and loads nothing from elsew
   await run(page, ":play movies");
   await shows(page.locator(".stream"), /:play movies[^]*This graph is empty[^]*This graph is empty/);
   assert.deepEqual(await query("MATCH (n) RETURN count(n)"), [[0]]);
+  const other = await open(t, address);
+  await shows(result(other), /This graph is empty/);
+  await shows(other.locator("aside"), /Labels/);
   await button(page, "Create a sample graph").click();
-  await shows(result(page), /17 nodes, 21 relationships/);
-  // The older offer is still on the page, and must not create the sample again.
-  await button(page, "Create a sample graph").click();
-  await shows(page.locator(".stream"), /17 nodes, 21 relationships[^]*17 nodes, 21 relationships/);
+  await shows(page.locator(".stream"), /17 nodes, 21 relationships[^]*This graph was empty/);
+  // The other page still has its offer, which must not create the sample again.
+  await button(other, "Create a sample graph").click();
+  await shows(result(other), /17 nodes, 21 relationships/);
+  await other.close();
   assert.deepEqual(await query("MATCH (n) RETURN count(n)"), [[17]]);
   for (const [example, answer] of [
     ["Who sails whose boat?", /4 rows/],
@@ -146,7 +150,9 @@ test("the editor completes names, and shows an error at its place", async (t) =>
     [", colle", "collect"],
   ]) {
     await page.keyboard.type(typed);
-    const selected = page.getByRole("listbox").getByRole("option", { selected: true });
+    // While the list is being computed again it is disabled, and Tab would leave the editor.
+    const list = page.locator(".cm-tooltip-autocomplete:not(.cm-tooltip-autocomplete-disabled)");
+    const selected = list.getByRole("option", { selected: true });
     // The page reads functions and properties after the labels, so they may arrive after the typing.
     await until(async () => {
       if ((await selected.count()) === 0) await page.keyboard.press("Control+Space");
@@ -232,8 +238,10 @@ test("history, saved queries and styles outlive the page; all works by keyboard,
   await picture(page, "narrow");
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
 
+  // Releases up to 0.5 have saved their queries under this key.
+  await page.evaluate(() => localStorage.setItem("kotoba.saved", '[{"name": "Older", "text": "RETURN 1"}]'));
   await page.reload();
-  await shows(page.getByRole("list", { name: "Saved" }), /Ada/);
+  await shows(page.getByRole("list", { name: "Saved" }), /Ada[^]*Older/);
   await settled(page);
   const colours = await canvas(page).evaluate((canvas) => {
     const pixels = new Uint32Array(canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height).data.buffer);
@@ -378,5 +386,5 @@ test("a result too large to draw offers the table, and an endless one is cut off
   await button(page, "Show the table").click();
   await shows(result(page), /10,001 rows[^]*\(:Many[^]*1 to 200/);
   await run(page, "UNWIND range(1, 100000) AS a UNWIND range(1, 100000) AS b RETURN b");
-  await shows(result(page), /the first 50,000 rows; there are more/);
+  await shows(result(page), /the first 50,000 rows; there are more[^]*its changes may not have been committed/);
 });

@@ -18,7 +18,11 @@ const PATIENCE_MS = 45_000;
 
 /** A loopback address of its own, on which the usual ports are free. */
 export const host = `127.${randomInt(100, 200)}.${randomInt(256)}.${randomInt(1, 255)}`;
-const [folder, children] = [mkdtempSync(join(tmpdir(), "kotoba-console-")), []];
+const QUERY_API = `http://${host}:7680/db/neo4j/query/v2`;
+/** A folder that is deleted after the tests. */
+export const folder = mkdtempSync(join(tmpdir(), "kotoba-console-"));
+export const PHONE = { width: 390, height: 800 };
+const children = [];
 const browser = await chromium.launch({
   executablePath: process.env.KOTOBA_CHROMIUM,
   args: ["--disable-gpu", "--disable-quic"],
@@ -86,14 +90,20 @@ export async function query(statement, parameters = {}) {
   return (await answerTo(statement, parameters)).data.values;
 }
 
+/** Runs a statement in a transaction that stays open, and returns the function that rolls it back. */
+export async function openTransaction(statement) {
+  const { transaction } = await answerTo(statement, {}, "/tx");
+  return () => fetch(`${QUERY_API}/tx/${transaction.id}`, { method: "DELETE" });
+}
+
 /** Runs a statement that writes, and returns its bookmark. */
 export async function bookmarkOf(statement) {
   return (await answerTo(statement, {})).bookmarks[0];
 }
 
-async function answerTo(statement, parameters) {
+async function answerTo(statement, parameters, path = "") {
   const [headers, body] = [{ "content-type": "application/json" }, JSON.stringify({ statement, parameters })];
-  const answer = await (await fetch(`http://${host}:7680/db/neo4j/query/v2`, { method: "POST", headers, body })).json();
+  const answer = await (await fetch(QUERY_API + path, { method: "POST", headers, body })).json();
   assert.equal(answer.errors, undefined);
   return answer;
 }
@@ -133,6 +143,33 @@ export async function open(test, address, options = {}) {
   return page;
 }
 
+/** Reloads a page, and holds back its statements that match a pattern until the function that it returns is called. */
+export async function reloadHolding(page, pattern) {
+  let release;
+  const released = new Promise((resolve) => (release = resolve));
+  await page.routeWebSocket(/./, (socket) => {
+    const member = socket.connectToServer();
+    let sent = Promise.resolve();
+    socket.onMessage((message) => {
+      sent = sent.then(() => pattern.test(message.toString()) && released).then(() => member.send(message));
+    });
+  });
+  await page.reload();
+  return release;
+}
+
+export function region(page, name) {
+  return page.getByRole("region", { name, exact: true });
+}
+
+export function field(page, name) {
+  return page.getByLabel(name, { exact: true });
+}
+
+export function openView(page, name) {
+  return page.getByRole("link", { name, exact: true }).click();
+}
+
 export function shows(locator, pattern) {
   return until(async () => assert.match(await locator.innerText(), pattern));
 }
@@ -147,12 +184,17 @@ export function button(page, name) {
   return page.getByRole("button", { name, exact: true }).first();
 }
 
-/** Replaces the text of the editor, and runs it. */
-export async function run(page, text) {
+/** Replaces the text of the editor, once no script is running. */
+export async function write(page, text) {
   await page.locator(".stream:has(*):not(:has(.frame[aria-busy=true]))").waitFor();
   await page.getByRole("textbox", { name: "Cypher" }).focus();
   await page.keyboard.press("Control+a");
   await page.keyboard.insertText(text);
+}
+
+/** Replaces the text of the editor, and runs it. */
+export async function run(page, text) {
+  await write(page, text);
   await page.keyboard.press("Control+Enter");
 }
 

@@ -2,7 +2,25 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { bookmarkOf, button, canvas, dev, open, picture, query, result, run, settled, shows, until } from "./rig.mjs";
+import {
+  bookmarkOf,
+  button,
+  canvas,
+  dev,
+  field,
+  open,
+  openView,
+  picture,
+  query,
+  region,
+  reloadHolding,
+  result,
+  run,
+  settled,
+  shows,
+  until,
+  write,
+} from "./rig.mjs";
 
 const address = await dev("--members", "1");
 const TYPES = ["ACTED_IN", "DIRECTED", "KNOWS", "WORKS_AT", "LIVES_IN"];
@@ -19,6 +37,13 @@ const scripts = (page) => page.getByTitle("Edit").allInnerTexts();
 async function answers(page, text, pattern) {
   await run(page, text);
   await shows(result(page), pattern);
+}
+
+/** Opens the neighbours of the only node of a frame. */
+async function expand(frame) {
+  await frame.scrollIntoViewIfNeeded();
+  await frame.locator("canvas").press("ArrowRight");
+  await frame.locator("canvas").press("Enter");
 }
 
 test("earlier results stay, newest first, and each can be run again, edited and closed", async (t) => {
@@ -111,19 +136,28 @@ test("parameters are set, listed and cleared, and keep their types", async (t) =
   await shows(page.getByRole("listbox").getByRole("option", { selected: true }), /^seven/);
   await page.getByRole("textbox", { name: "Parameters" }).fill("{seven: $seven * 10}");
   await answers(page, "RETURN $seven + $next", /\b78\b/);
+  await field(page, "Parameters").fill("{name: }");
+  await answers(page, "RETURN $name", /are wrong[^]*expected an expression\nIn the field Parameters: \{name: \}$/);
+  await picture(page, "parameters");
+  await field(page, "Parameters").fill("7");
+  await answers(page, "RETURN $name", /The field Parameters needs a map/);
   await page.getByRole("textbox", { name: "Parameters" }).fill("");
   await answers(page, ":params clear", /No parameter is set/);
   await answers(page, "RETURN $seven", /ParameterMissing/);
 });
 
-test(":asof reads the past until it is ended", async (t) => {
+test(":asof reads the past until it is ended, and its results stay in the past", async (t) => {
   const page = await open(t, address);
-  const bookmark = await bookmarkOf("CREATE (:Past {n: 41})");
-  await query("MATCH (p:Past) SET p.n = 42");
+  const bookmark = await bookmarkOf("CREATE (:Past {n: 41})-[:WAS]->(:Gone)");
+  await query("MATCH (p:Past)-->(gone) SET p.n = 42 DETACH DELETE gone");
   await answers(page, ":asof yesterday", /expected a timestamp/);
   await answers(page, `:asof ${bookmark}`, /read the graph as of/);
   await answers(page, "MATCH (p:Past) RETURN p.n * 100 AS before", /before\s+4,?100/);
+  await answers(page, "MATCH (p:Past) RETURN p", /1 node, 0 relationships/);
+  await shows(frames(page).first().locator(".scopes"), /^neo4j as of /);
   await page.getByRole("button", { name: /^As of/ }).click();
+  await expand(frames(page).first());
+  await shows(result(page), /2 nodes, 1 relationship/);
   await answers(page, "MATCH (p:Past) RETURN p.n * 100 AS after", /after\s+4,?200/);
 });
 
@@ -176,4 +210,85 @@ test("a graph of 36 nodes shows each caption, and nearly each type in full", asy
     // Fonts differ between machines, and so does what fits.
     assert.ok(words.filter((text) => TYPES.includes(text)).length >= 36, words.join());
   });
+});
+
+test("a result names its database, and runs again and opens nodes there", async (t) => {
+  const page = await open(t, address);
+  const frameOf = (text) => frames(page).filter({ has: page.getByTitle("Edit").filter({ hasText: text }) });
+  await answers(page, "CREATE (n:Where)-[:TO]->(:There) RETURN n", /2 nodes created/);
+  await answers(page, "USE books CREATE (n:Book)-[:BY]->(:Author) RETURN n", /2 nodes created/);
+  await shows(frameOf("USE books").locator(".scopes"), /^books$/);
+  await expand(frameOf("USE books"));
+  await shows(frameOf("USE books"), /2 nodes, 1 relationship\. Opened 1/);
+
+  await answers(page, ":use books", /in the database books/);
+  await expand(frameOf(":Where"));
+  await shows(frameOf(":Where"), /2 nodes, 1 relationship\. Opened 1/);
+  await button(frameOf(":Where"), "Run again").click();
+  await shows(frameOf(":Where"), /1 node, 0 relationships/);
+  await shows(frameOf(":Where").locator(".scopes"), /^neo4j$/);
+  assert.deepEqual(await query("USE books MATCH (n:Where) RETURN count(n)"), [[0]]);
+  assert.deepEqual(await query("MATCH (n:Where) DETACH DELETE n RETURN count(*)"), [[2]]);
+  await expand(frameOf(":Where"));
+  await shows(frameOf(":Where"), /This node is not in the database neo4j/);
+  await picture(page, "scopes");
+});
+
+test("after its database is dropped the page shows none of it, and can create it again", async (t) => {
+  const page = await open(t, `${address}/?database=books`);
+  await shows(page.locator("aside"), /Author/);
+  await query("DROP DATABASE books");
+  await shows(page.locator("aside"), /^The database books does not exist/);
+  await answers(page, "CREATE (:Astray)", /DatabaseNotFound/);
+  await answers(page, "SHOW DATABASES YIELD name", /name\s+neo4j\s+system/);
+  await picture(page, "dropped");
+  await answers(page, "CREATE DATABASE books; CREATE (:Fresh)", /1 node created/);
+  await shows(page.locator("aside"), /^Labels\s+Fresh 1\s+Types/);
+});
+
+test("a double click runs once, a search runs beside it, and Cancel admits committed batches", async (t) => {
+  const page = await open(t, address);
+  await write(
+    page,
+    "UNWIND [0, 40000] AS ms CALL (ms) { CALL apoc.util.sleep(ms) CREATE (:Batch) } IN TRANSACTIONS OF 1 ROW",
+  );
+  await button(page, "Run").dblclick();
+  await until(async () => assert.deepEqual(await query("MATCH (n:Batch) RETURN count(n)"), [[1]]));
+  await field(page, "Find a node").fill("no. 35");
+  await page.keyboard.press("Enter");
+  await shows(result(page), /1 row/);
+  await shows(frames(page).nth(1), /Running…/);
+  await button(page, "Cancel").click();
+  await shows(frames(page).nth(1), /Cancelled[^]*had committed by then remains/);
+  await shows(page.locator("aside"), /Batch 1/);
+  await frames(page).nth(1).scrollIntoViewIfNeeded();
+  await picture(page, "cancelled");
+});
+
+test("a search ignores outer spaces, and finds words in different properties and in lists", async (t) => {
+  await query(`CREATE (:Sought {first: 'Grace', last: 'Hopper', tags: ['navy', 'COBOL'], scores: [2.75],
+    embedding: vector([1.5], 1, FLOAT32), place: point({x: 1, y: 2})})`);
+  const page = await open(t, address);
+  await settled(page);
+  for (const text of ["Hopper ", "grace hopper", "cobol", "2.75", "Grace Kelly"]) {
+    await field(page, "Find a node").fill(text);
+    await page.keyboard.press("Enter");
+    const answer = text === "Grace Kelly" ? "No node was found" : "1 row";
+    await shows(frames(page).first(), new RegExp(`^:find "${text}"[^]*${answer}[^]*All nodes were searched`));
+  }
+});
+
+test("no view states anything before its first answer", async (t) => {
+  const page = await open(t, `${address}/#databases`);
+  const release = await reloadHolding(page, /SHOW |labelCounts|kotoba\.status/);
+  const main = page.getByRole("main");
+  await shows(main, /neo4j\s+…[^]*Not known for books, neo4j[^]*Moves\s+Waiting[^]*Backups\s+Waiting/);
+  assert.equal(await page.locator("header .good").count(), 0);
+  await picture(page, "waiting");
+  await openView(page, "Statements");
+  await shows(region(page, "Open transactions"), /^Open transactions\s+Waiting for an answer…$/);
+  await openView(page, "Schema");
+  await shows(main, /^Labels and types\s+Waiting.*\s+Indexes\s+Waiting.*\s+Constraints\s+Waiting/);
+  release();
+  await shows(main, /Person[^]*Indexes\s+None/);
 });

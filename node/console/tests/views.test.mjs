@@ -1,4 +1,4 @@
-// The menu of databases, the search, the load of files, the lists and the charts, on three members.
+// The menu of databases, the search, the lists and the charts, on three members.
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
@@ -7,10 +7,14 @@ import {
   button,
   canvas,
   dev,
+  field,
   kill,
   open,
+  openTransaction,
+  PHONE,
   picture,
   query,
+  region,
   result,
   run,
   settled,
@@ -20,17 +24,6 @@ import {
 } from "./rig.mjs";
 
 const address = await dev();
-const MARKUP = "<img src=x>`) DETACH DELETE n //";
-const region = (page, name) => page.getByRole("region", { name, exact: true });
-const field = (page, name) => page.getByLabel(name, { exact: true });
-
-function chooseFile(page, content) {
-  return field(page, "CSV file").setInputFiles({
-    name: "<img src=x>.csv",
-    mimeType: "text/csv",
-    buffer: Buffer.from(content),
-  });
-}
 
 /** Runs a statement, and returns each text that the canvas then writes, with its bounds. */
 async function writtenWords(page, statement, size) {
@@ -122,10 +115,10 @@ test("labels beyond the palette get colours of their own", async (t) => {
 test("a transaction is filtered and terminated, and the statistics are sorted", async (t) => {
   const page = await open(t, `${address}/#statements`);
   const ended = assert.rejects(query("CALL apoc.util.sleep(40000) RETURN '<img src=x>'"), /Terminated/);
-  await shows(region(page, "Running"), /<img src=x>'\s+neo4j/);
+  await shows(region(page, "Open transactions"), /<img src=x>'\s+neo4j/);
   await picture(page, "running");
   await field(page, "Filter").fill("sales");
-  await shows(region(page, "Running"), /No open transaction/);
+  await shows(region(page, "Open transactions"), /No open transaction/);
   await field(page, "Filter").fill("");
   await button(page, "Terminate").click();
   await ended;
@@ -137,76 +130,14 @@ test("a transaction is filtered and terminated, and the statistics are sorted", 
   assert.deepEqual(texts, texts.toSorted());
 });
 
-test("a file of nodes and a file of relationships are loaded, and a node is found by its text", async (t) => {
-  const page = await open(t, `${address}/#load`);
-  // The file is read in several pieces, whose ends fall into characters and quoted fields.
-  const note = `${"言葉".repeat(40)}\r\n"x";`;
-  const rows = Array.from({ length: 2_500 }, (_, id) => `${id};"${note.replaceAll('"', '""')}";007;no\r\n`);
-  await chooseFile(page, `\ufeffid;${MARKUP};zip;secret\r\n${rows.join("")}2500;O'Neil (${MARKUP};;no`);
-  await field(page, "Label").fill(MARKUP);
-  await page.getByRole("combobox", { name: "Key" }).selectOption("id");
-  await page.getByRole("checkbox", { name: "secret" }).uncheck();
-  await button(page, "Create the index").click();
-  await page.getByText(/no index on|is not ready/).waitFor({ state: "hidden" });
-  assert.deepEqual(await query("SHOW RANGE INDEXES YIELD labelsOrTypes, properties"), [[[MARKUP], ["id"]]]);
-  await button(page, "Load into neo4j").click();
-  await shows(region(page, "Progress"), /Finished\s+Rows 1 to 2,501 are loaded into neo4j. They created 2,501 nodes/);
-  await picture(page, "load");
-  const stored = "MATCH (n:$($name)) WHERE n[$name] = $note RETURN count(n), max(n.id), max(n.zip), max(n.secret)";
-  assert.deepEqual(await query(stored, { name: MARKUP, note }), [[2_500, 2_499, "007", null]]);
-
-  await chooseFile(page, "id,id,weight\n1,2,0.5\n2,9999,1\n");
-  await page.getByLabel("Each row is").selectOption("relationships");
-  await field(page, "Relationship type").fill(MARKUP);
-  for (const end of ["Start", "End"]) {
-    await field(page, `${end} label`).fill(MARKUP);
-    await field(page, `${end} property`).fill("id");
-  }
-  await button(page, "Load into neo4j").click();
-  await shows(region(page, "Progress"), /Finished[^]*1 relationship\. 1 row created nothing/);
-  await picture(page, "load-relationships");
-  assert.deepEqual(await query("MATCH ({id: 1})-[r]->({id: 2}) RETURN type(r), properties(r)"), [
-    [MARKUP, { weight: 0.5 }],
-  ]);
-  assert.equal(await page.locator("main img:not(.cm-widgetBuffer)").count(), 0);
-
-  await page.getByRole("link", { name: "Query" }).click();
-  await settled(page);
-  await field(page, "Find a node").fill("o'neil (<IMG");
-  await page.keyboard.press("Enter");
-  await shows(result(page), /1 row[^]*All nodes were searched[^]*1 node,/);
-  await settled(page);
-  await picture(page, "find");
-});
-
-test("a load that fails says which rows it has committed, and can be resumed", async (t) => {
-  const page = await open(t, `${address}/#load`);
-  const count = async () => (await query("MATCH (n:Part) RETURN count(n)"))[0][0];
-  const numbers = `number\n${Array.from({ length: 1_500 }, (_, row) => row).join("\n")}`;
-  await chooseFile(page, `${numbers}\nmany\n`);
-  await field(page, "Label").fill("Part");
-  await button(page, "Load into neo4j").click();
-  await shows(region(page, "Progress"), /Failed\s+Rows 1 to 1,000 are loaded[^]*Row 1,501 cannot be read. "many"/);
-  assert.equal(await count(), 1_000);
-
-  await query("CREATE CONSTRAINT FOR (n:Part) REQUIRE n.number IS UNIQUE");
-  // The corrected file keeps the label and the first row. Its examples tell it from the earlier one.
-  await chooseFile(page, `${numbers.replace("0", "-1")}\n1500\n`);
-  await shows(region(page, "File"), /-1 · 1 · 2[^]*The load skips 1,000 rows/);
-  await button(page, "Load into neo4j").click();
-  await shows(region(page, "Progress"), /Finished\s+Rows 1,001 to 1,501 are loaded/);
-  await button(page, "Load into neo4j").click();
-  await shows(region(page, "Progress"), /Failed[^]*Rows 1,001 to 1,501 were refused/);
-  assert.equal(await count(), 1_501);
-
-  for (const [content, reason] of [
-    ['a,b\n1,"2\n', /not closed properly. Reading has stopped at row 1/],
-    [[97, 10, 233, 10], /UTF-8/],
-    ["", /needs a header/],
-  ]) {
-    await chooseFile(page, content);
-    await shows(region(page, "File").getByRole("alert"), reason);
-  }
+test("an idle transaction shows its age, also on a phone", async (t) => {
+  t.after(await openTransaction("RETURN 'a transaction that stays open' AS forgotten"));
+  const page = await open(t, `${address}/#statements`, { viewport: PHONE });
+  const row = region(page, "Open transactions").getByRole("row", { name: /forgotten/ });
+  await shows(row, /neo4j\s+\d+,\d{3}\s+[\d,]+\s+Idle for [1-9]\d* s/);
+  assert.ok((await row.locator("pre").boundingBox()).width > PHONE.width / 2);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.width);
+  await picture(page, "statements-phone");
 });
 
 test("a search in a large graph says that it is bounded, and uses indexes", async (t) => {

@@ -1,7 +1,8 @@
 // What `kotoba.status()` yields, kept fresh.
 
-import { signal } from "@preact/signals";
-import { learnMembers, poll, records } from "../database";
+import { computed, signal } from "@preact/signals";
+import { learnMembers, records, SYSTEM } from "../database";
+import { failedBy, keepFresh, type Reading, WAITING } from "../reading";
 
 export interface Member {
   id: bigint;
@@ -44,12 +45,26 @@ const STATUS = `CALL kotoba.status() YIELD clusterId, memberId, leaderId, isHeal
   RETURN clusterId, memberId, leaderId, isHealthy, findings, partitions, moves,
     [member IN members | member {.*, samples: null}] AS members`;
 
-export const status = signal<Status | undefined>(undefined);
+/** The beginning of the finding of a member that answers from its own copy. `leaderId` may still name the last leader. */
+const NO_LEADER = "no leader of the meta group answers";
 
-export function watchStatus() {
-  poll(async () => {
-    const [now] = await records<Status>(STATUS, {}, { inDatabase: "system" });
-    learnMembers(now.members.flatMap((member) => member.httpAddress ?? []));
-    status.value = now;
-  }, 1_500);
+export const status = signal<Reading<Status>>(WAITING);
+/** The last answer, however old it is. */
+export const lastStatus = signal<Status | undefined>(undefined);
+/** The status, if the leader of the meta group has given it. Otherwise its moves and backups may be out of date. */
+export const agreedStatus = computed(() =>
+  status.value.state === "known" && status.value.value.findings.some((finding) => finding.startsWith(NO_LEADER))
+    ? failedBy("No leader of the meta group answers.")
+    : status.value,
+);
+
+async function readStatus(): Promise<Status> {
+  const [now] = await records<Status>(STATUS, {}, SYSTEM);
+  learnMembers(now.members.flatMap((member) => member.httpAddress ?? []));
+  lastStatus.value = now;
+  return now;
+}
+
+export function watchStatus(): () => void {
+  return keepFresh(status, readStatus, 1_500);
 }

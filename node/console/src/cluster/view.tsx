@@ -1,9 +1,10 @@
 // The cluster: its health, its members, where each partition is, and what moves.
 
 import { link } from "../database";
+import { Known } from "../reading";
 import { counted, printable } from "../text";
 import { Charts } from "./charts";
-import { type Member, type Partition, type Status, status } from "./status";
+import { agreedStatus, lastStatus, type Member, type Partition, type Status, status } from "./status";
 
 const MARKS = { leader: "●", follower: "○", learner: "◌", behind: "▲", diverged: "✕" };
 
@@ -19,14 +20,11 @@ function nameOf(member: Member): string {
 }
 
 function Health({ now }: { now: Status }) {
+  const isCurrent = link.value.isUp && status.value.state === "known";
   return (
     <section aria-label="Health" aria-live="polite">
-      <h2 class={now.isHealthy && link.value.isUp ? "good" : "bad"}>
-        {!link.value.isUp
-          ? "No member answers; this is the last that was heard"
-          : now.isHealthy
-            ? "Healthy"
-            : "Not healthy"}
+      <h2 class={now.isHealthy && isCurrent ? "good" : "bad"}>
+        {!isCurrent ? "No member answers; this is the last that was heard" : now.isHealthy ? "Healthy" : "Not healthy"}
       </h2>
       <p class="quiet">
         {printable(now.clusterId)}: {counted(now.members.length, "member")},{" "}
@@ -46,6 +44,9 @@ function Members({ now }: { now: Status }) {
   return (
     <section aria-label="Members" tabIndex={0}>
       <h2>Members</h2>
+      {agreedStatus.value.state === "failed" && (
+        <p class="warn">These states, and the partitions below, may be out of date.</p>
+      )}
       <table>
         <tr>
           {columns.map((name) => (
@@ -123,7 +124,7 @@ function Partitions({ now }: { now: Status }) {
   );
 }
 
-export function Moves({ now }: { now: Status }) {
+function MoveList({ now }: { now: Status }) {
   const place = (word: string, id: bigint | null) => {
     const member = now.members.find((member) => member.id === id);
     return member ? ` ${word} ${nameOf(member)}` : "";
@@ -133,27 +134,33 @@ export function Moves({ now }: { now: Status }) {
     const lag = replicas?.find(({ memberId }) => memberId === toId)?.lagEntries;
     return lag ? `, ${counted(lag, "log entry", "log entries")} behind` : "";
   };
+  if (now.moves.length === 0) return <p class="quiet">No partition is moving.</p>;
+  return (
+    <ul>
+      {now.moves.map((move) => (
+        <li>{`Partition ${move.partition}${place("from", move.fromId)}${place("to", move.toId)}: ${printable(move.step)}${remaining(move)}`}</li>
+      ))}
+    </ul>
+  );
+}
+
+export function Moves() {
   return (
     <section aria-label="Moves">
       <h2>Moves</h2>
-      {now.moves.length === 0 && <p class="quiet">No partition is moving.</p>}
-      <ul>
-        {now.moves.map((move) => (
-          <li>{`Partition ${move.partition}${place("from", move.fromId)}${place("to", move.toId)}: ${printable(move.step)}${remaining(move)}`}</li>
-        ))}
-      </ul>
+      <Known reading={agreedStatus.value}>{(now) => <MoveList now={now} />}</Known>
     </section>
   );
 }
 
 export function ClusterView() {
-  const now = status.value;
+  const now = lastStatus.value;
   return (
     <main class="page">
       {now ? (
         [Health, Charts, Members, Partitions, Moves].map((Part) => <Part now={now} />)
       ) : (
-        <p class="empty">Waiting for a member…</p>
+        <Known reading={status.value}>{() => null}</Known>
       )}
     </main>
   );

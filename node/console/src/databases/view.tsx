@@ -1,79 +1,141 @@
 // The databases with their sizes, and the work in the background: index builds, moves and backups.
 
 import { useSignal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
-import { status } from "../cluster/status";
+import { useRef } from "preact/hooks";
+import { agreedStatus, type Status } from "../cluster/status";
 import { Moves } from "../cluster/view";
-import { isForbidden, poll, records } from "../database";
+import { records } from "../database";
+import { attempt, isRefused, Known, type Reading, useReading, WAITING } from "../reading";
 import { type Rule, State } from "../schema/view";
 import { Table } from "../table";
-import { grouped, messageOf, printable } from "../text";
-import { type Database, databases, readDatabases } from "./list";
+import { grouped, printable } from "../text";
+import { type Database, readDatabases } from "./list";
 
 /** Each database that is shown costs three statements for each refresh. */
 const SHOWN_DATABASES = 25;
 const READ_WITHIN_MS = 3_000;
 
 interface Contents {
-  nodes?: bigint;
-  relationships?: bigint;
+  nodes: bigint;
+  relationships: bigint;
   builds: Rule[];
-  error?: string;
-  isForbidden?: boolean;
+}
+
+/** A database of the list, with what the database itself has answered. */
+interface Row extends Database {
+  contents: Reading<Contents>;
 }
 
 async function readContents({ name, status }: Database): Promise<Contents> {
-  const contents: Contents = { builds: [] };
-  if (status !== "online") return contents;
-  const read = <T,>(text: string) => records<T>(text, {}, { inDatabase: name, timeoutMs: READ_WITHIN_MS });
+  if (status !== "online") throw new Error("The database serves no clients.");
+  const read = <T,>(text: string) => records<T>(text, {}, { database: name, timeoutMs: READ_WITHIN_MS });
   const count = async (pattern: string) =>
     (await read<{ count: bigint }>(`MATCH ${pattern} RETURN count(*) AS count`))[0].count;
-  try {
-    contents.builds = (await read<Rule>("SHOW INDEXES")).filter(({ state }) => state !== "ONLINE");
-    contents.nodes = await count("()");
-    contents.relationships = await count("()-[]->()");
-  } catch (cause) {
-    contents.error = messageOf(cause);
-    contents.isForbidden = isForbidden(cause);
-  }
-  return contents;
+  return {
+    builds: (await read<Rule>("SHOW INDEXES")).filter(({ state }) => state !== "ONLINE"),
+    nodes: await count("()"),
+    relationships: await count("()-[]->()"),
+  };
 }
 
-function Backups() {
-  const backups = status.value?.members.flatMap((member) => member.backups ?? []) ?? [];
+/** A member lists a database as online even while it cannot read it, so that status needs the database's own answer. */
+function statusOf({ status, contents }: Row): string {
+  if (status !== "online" || contents.state === "known" || isRefused(contents)) return status;
+  return contents.state === "waiting" ? "…" : "not known";
+}
+
+function remarkOf({ home, contents }: Row): string {
+  if (contents.state === "failed") return contents.reason;
+  return home ? "home database" : "";
+}
+
+function Sizes({ rows, total }: { rows: Row[]; total: number }) {
+  const sizeOf = ({ contents }: Row, kind: "nodes" | "relationships") =>
+    contents.state === "known" ? contents.value[kind] : "";
   return (
-    <section aria-label="Backups">
-      <h2>Backups</h2>
-      {backups.length === 0 && <p class="quiet">No backup is running.</p>}
-      <ul>
-        {backups.map(({ id, heldUntilMs }) => (
-          <li>
-            The backup <code>{printable(id)}</code> is running or was interrupted. Its snapshot is held until it ends,
-            or until {new Date(Number(heldUntilMs)).toLocaleTimeString()} if it makes no progress.
-          </li>
-        ))}
-      </ul>
-    </section>
+    <>
+      <Table
+        rows={rows}
+        columns={[
+          { name: "Database", value: (one) => one.name },
+          { name: "Status", value: statusOf },
+          { name: "Access", value: (one) => one.access },
+          { name: "Nodes", value: (one) => sizeOf(one, "nodes") },
+          { name: "Relationships", value: (one) => sizeOf(one, "relationships") },
+          { name: "Remark", value: remarkOf },
+        ]}
+      />
+      {total > rows.length && (
+        <p class="quiet">
+          These are the first {SHOWN_DATABASES} of {grouped(total)} databases. The filter finds the others.
+        </p>
+      )}
+    </>
+  );
+}
+
+function Builds({ rows }: { rows: Row[] }) {
+  const builds = rows.flatMap(({ name, contents }) =>
+    contents.state === "known" ? contents.value.builds.map((rule) => ({ database: name, rule })) : [],
+  );
+  const unknown = rows.filter(({ contents }) => contents.state !== "known").map(({ name }) => name);
+  return (
+    <>
+      {builds.length > 0 && (
+        <Table
+          rows={builds}
+          columns={[
+            { name: "Database", value: (one) => one.database },
+            { name: "Index", value: (one) => one.rule.name },
+            {
+              name: "Progress",
+              value: (one) => one.rule.populationPercent ?? 0,
+              cell: (one) => <State rule={one.rule} />,
+            },
+          ]}
+        />
+      )}
+      {unknown.length > 0 && <p class="quiet">Not known for {printable(unknown.join(", "))}.</p>}
+      {unknown.length === 0 && builds.length === 0 && <p class="quiet">No index is being built in these databases.</p>}
+    </>
+  );
+}
+
+function Backups({ now }: { now: Status }) {
+  const backups = now.members.find(({ id }) => id === now.memberId)?.backups;
+  if (!backups) return <p class="quiet">Not known: this member does not list backups.</p>;
+  if (backups.length === 0) return <p class="quiet">No backup is running.</p>;
+  return (
+    <ul>
+      {backups.map(({ id, heldUntilMs }) => (
+        <li>
+          The backup <code>{printable(id)}</code> is running or was interrupted. Its snapshot is held until it ends, or
+          until {new Date(Number(heldUntilMs)).toLocaleTimeString()} if it makes no progress.
+        </li>
+      ))}
+    </ul>
   );
 }
 
 export function DatabasesView() {
   const filter = useSignal("");
-  const contents = useSignal(new Map<string, Contents>());
-  const matching = () => databases.value.filter(({ name }) => name.includes(filter.value.toLowerCase()));
-  const refresh = async () => {
-    await readDatabases();
-    for (const one of matching().slice(0, SHOWN_DATABASES)) {
-      if (contents.value.get(one.name)?.isForbidden) continue;
-      const read = await readContents(one);
-      contents.value = new Map(contents.value).set(one.name, read);
-    }
-  };
-  useEffect(() => poll(refresh, 2_000), []);
-  const shown = matching()
-    .slice(0, SHOWN_DATABASES)
-    .map((one) => ({ ...one, ...contents.value.get(one.name) }));
-  const builds = shown.flatMap(({ name, builds }) => (builds ?? []).map((rule) => ({ database: name, rule })));
+  const latest = useRef(new Map<string, Reading<Contents>>());
+  const matching = (all: Database[]) => all.filter(({ name }) => name.includes(filter.value.trim().toLowerCase()));
+  const shown = (all: Database[]) => matching(all).slice(0, SHOWN_DATABASES);
+  const list = useReading(readDatabases, 2_000);
+  const contents = useReading(async () => {
+    const answers = shown(await readDatabases()).map(async (one) => {
+      const earlier = latest.current.get(one.name) ?? WAITING;
+      return [one.name, isRefused(earlier) ? earlier : await attempt(readContents(one))] as const;
+    });
+    latest.current = new Map(await Promise.all(answers));
+    return latest.current;
+  }, 2_000);
+  const rowsOf = (all: Database[]): Row[] =>
+    shown(all).map((one) => ({
+      ...one,
+      contents: contents.state === "known" ? (contents.value.get(one.name) ?? WAITING) : contents,
+    }));
   return (
     <main class="page">
       <section aria-label="Databases">
@@ -84,45 +146,17 @@ export function DatabasesView() {
           placeholder="Filter by name"
           onInput={(event) => (filter.value = event.currentTarget.value)}
         />
-        <Table
-          rows={shown}
-          columns={[
-            { name: "Database", value: (one) => one.name },
-            { name: "Status", value: (one) => one.status },
-            { name: "Access", value: (one) => one.access },
-            { name: "Nodes", value: (one) => one.nodes ?? "" },
-            { name: "Relationships", value: (one) => one.relationships ?? "" },
-            { name: "Remark", value: (one) => one.error ?? (one.home ? "home database" : "") },
-          ]}
-        />
-        {matching().length > shown.length && (
-          <p class="quiet">
-            These are the first {SHOWN_DATABASES} of {grouped(matching().length)} databases. The filter finds the
-            others.
-          </p>
-        )}
+        <Known reading={list}>{(all) => <Sizes rows={rowsOf(all)} total={matching(all).length} />}</Known>
       </section>
       <section aria-label="Index builds">
         <h2>Index builds</h2>
-        {builds.length === 0 ? (
-          <p class="quiet">No index is being built in these databases.</p>
-        ) : (
-          <Table
-            rows={builds}
-            columns={[
-              { name: "Database", value: (one) => one.database },
-              { name: "Index", value: (one) => one.rule.name },
-              {
-                name: "Progress",
-                value: (one) => one.rule.populationPercent ?? 0,
-                cell: (one) => <State rule={one.rule} />,
-              },
-            ]}
-          />
-        )}
+        <Known reading={list}>{(all) => <Builds rows={rowsOf(all)} />}</Known>
       </section>
-      {status.value && <Moves now={status.value} />}
-      <Backups />
+      <Moves />
+      <section aria-label="Backups">
+        <h2>Backups</h2>
+        <Known reading={agreedStatus.value}>{(now) => <Backups now={now} />}</Known>
+      </section>
     </main>
   );
 }

@@ -41,7 +41,10 @@ function appearances(nodes: GraphNode[]): Appearance[] {
     const colours = colourBy ? coloursOf(valuesOf(group, colourBy)) : undefined;
     const sizes = sizeBy ? sharesOf(valuesOf(group, sizeBy)) : undefined;
     group.forEach((node, position) => {
-      all[node.index] = { colour: colours?.[position] ?? colourOf(label), scale: scaleOf(sizes?.[position]) };
+      all[node.index] = {
+        colour: colours?.[position] ?? colourOf(label, node.database),
+        scale: scaleOf(sizes?.[position]),
+      };
     });
   }
   return all;

@@ -2,7 +2,6 @@
 
 import { Node, Path, Relationship } from "neo4j-driver-lite";
 import { records } from "../database";
-import { momentMetadata } from "../query/moment";
 import { counted } from "../text";
 import { type Graph, type GraphNode, MAX_EDGES, MAX_NODES } from "./model";
 
@@ -35,7 +34,7 @@ export async function connectNodes(graph: Graph) {
   const [ids, before] = [graph.nodes.map(({ id }) => BigInt(id)), graph.edges.length];
   // Without the WITH every pair of nodes would be looked up.
   const statement = `UNWIND $ids AS id MATCH (a)-[r]->(b) WHERE id(a) = id WITH r, b WHERE id(b) IN $ids RETURN r LIMIT ${CONNECTING_EDGES}`;
-  addResult(graph, await records(statement, { ids }, { timeoutMs: CONNECT_WITHIN_MS, metadata: momentMetadata() }));
+  addResult(graph, await records(statement, { ids }, { ...graph.scope, timeoutMs: CONNECT_WITHIN_MS }));
   if (graph.edges.length > before) graph.version.value++;
 }
 
@@ -47,11 +46,12 @@ export async function openNeighbours(graph: Graph, node: GraphNode): Promise<str
     .filter(({ source, target }) => source === node || target === node)
     .map(({ id }) => BigInt(id));
   const statement = `MATCH (n)-[r]-(m) WHERE id(n) = $id AND NOT id(r) IN $known RETURN r, m LIMIT ${PORTION + 1}`;
-  const found = await records(
-    statement,
-    { id: BigInt(node.id), known },
-    { timeoutMs: 30_000, metadata: momentMetadata() },
-  );
+  const id = BigInt(node.id);
+  const found = await records(statement, { id, known }, { ...graph.scope, timeoutMs: 30_000 });
+  if (found.length === 0) {
+    const stored = await records("MATCH (n) WHERE id(n) = $id RETURN 1 AS one", { id }, graph.scope);
+    if (stored.length === 0) return `This node is not in the database ${graph.scope.database}.`;
+  }
   node.isPinned = true;
   addResult(graph, found.slice(0, PORTION), node).version.value++;
   if (found.length > PORTION) return `Opened ${PORTION} relationships. There are more: open the node again.`;

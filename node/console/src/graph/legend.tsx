@@ -19,7 +19,7 @@ function byName<T>(things: T[], namesOf: (thing: T) => string[]): Map<string, T[
   return groups;
 }
 
-function StyleEditor({ label, nodes }: { label: string; nodes: GraphNode[] }) {
+function StyleEditor({ label, database, nodes }: { label: string; database: string; nodes: GraphNode[] }) {
   const keys = [...new Set(nodes.flatMap(({ properties }) => Object.keys(properties)))];
   const choice = (title: string, field: "colourBy" | "sizeBy" | "caption", withoutProperty: string) => {
     const key = chosen(label)?.[field] ?? "";
@@ -28,7 +28,7 @@ function StyleEditor({ label, nodes }: { label: string; nodes: GraphNode[] }) {
     return (
       <label>
         {title}{" "}
-        <select value={key} onChange={(event) => choose(label, { [field]: event.currentTarget.value })}>
+        <select value={key} onChange={(event) => choose(label, database, { [field]: event.currentTarget.value })}>
           <option value="">{withoutProperty}</option>
           {offered.map((key) => (
             <option value={key}>{shortened(key, 40)}</option>
@@ -43,8 +43,8 @@ function StyleEditor({ label, nodes }: { label: string; nodes: GraphNode[] }) {
         Colour{" "}
         <input
           type="color"
-          value={colourOf(label)}
-          onInput={(event) => choose(label, { colour: event.currentTarget.value })}
+          value={colourOf(label, database)}
+          onInput={(event) => choose(label, database, { colour: event.currentTarget.value })}
         />
       </label>
       {choice("Colour by", "colourBy", "label")}
@@ -69,11 +69,13 @@ export function Legend({ graph }: { graph: Graph }) {
           title="Colour, size and caption"
           onClick={() => (edited.value = label === name ? undefined : name)}
         >
-          <i class="dot" style={{ color: colourOf(name) }} /> <bdi>{shortened(name, 30)}</bdi>{" "}
+          <i class="dot" style={{ color: colourOf(name, graph.scope.database) }} /> <bdi>{shortened(name, 30)}</bdi>{" "}
           <small>{grouped(nodes[0].count ?? nodes.length)}</small>
         </button>
       ))}
-      {label !== undefined && <StyleEditor label={label} nodes={byLabel.get(label) ?? []} />}
+      {label !== undefined && (
+        <StyleEditor label={label} database={graph.scope.database} nodes={byLabel.get(label) ?? []} />
+      )}
       {[...byType].slice(0, SHOWN_NAMES).map(([name, edges]) => (
         <span>
           → <bdi>{shortened(name, 30)}</bdi> <small>{grouped(edges[0].count ?? edges.length)}</small>

@@ -1,6 +1,7 @@
 // The nodes and edges that are drawn, with their places. A node keeps its index until another is removed.
 
 import { signal } from "@preact/signals";
+import type { Scope } from "../database";
 
 export const MAX_NODES = 10_000;
 export const MAX_EDGES = 30_000;
@@ -18,6 +19,7 @@ interface NodeContent extends Entity {
 }
 
 export interface GraphNode extends NodeContent {
+  database: string;
   index: number;
   x: number;
   y: number;
@@ -45,6 +47,9 @@ export class Graph {
   private readonly edgeIds = new Set<string>();
   private readonly bundles = new Map<number, GraphEdge[]>();
 
+  /** The ids of the nodes and edges have a meaning only in this scope. */
+  constructor(readonly scope: Scope) {}
+
   /** New nodes begin on a spiral around the one that they were opened from. */
   addNode(content: NodeContent, near?: { node: GraphNode; since: number }) {
     if (this.nodesById.has(content.id)) return;
@@ -53,7 +58,7 @@ export class Graph {
     const turn = near ? index - near.since + 1 : index;
     const [distance, angle] = [30 * Math.sqrt(turn), turn * 2.4];
     const [x, y] = [(near?.node.x ?? 0) + distance * Math.cos(angle), (near?.node.y ?? 0) + distance * Math.sin(angle)];
-    const node = { ...content, index, x, y, isPinned: false };
+    const node = { ...content, database: this.scope.database, index, x, y, isPinned: false };
     this.nodes.push(node);
     this.nodesById.set(node.id, node);
   }

@@ -1,10 +1,9 @@
 // Colours and captions, by label.
 
-import { computed } from "@preact/signals";
+import { effect, signal, untracked } from "@preact/signals";
 import { database } from "../database";
-import { databases } from "../databases/list";
 import { metLabels, type Style, styles } from "../preferences";
-import { labels as knownLabels } from "../schema/names";
+import { namesReading } from "../schema/names";
 import { shortened } from "../text";
 import { text } from "../values";
 import type { GraphNode } from "./model";
@@ -31,39 +30,44 @@ const OPAQUE = /^(?=.*[a-f])[\da-f-]{16,}$/i;
 const KEPT_LABELS = 500;
 const KEPT_DATABASES = 50;
 
-/** The labels of each database take the colours in the order in which this browser has met them. */
-const met = new Map(
-  metLabels.peek().map(([name, labels]) => [name, new Map(labels.map((label, position) => [label, position]))]),
-);
-/** The key of the current database in `met`. It is empty for the home database, however that was chosen. */
-const paletteKey = computed(() =>
-  databases.value.some(({ name, home }) => home && name === database.value) ? "" : database.value,
-);
+/** The position of each label in the palette, by database. */
+const met = new Map<string, Map<string, number>>();
 
-/** The number of nodes in the database that have each label. */
-export const labelSizes = computed(() => new Map(knownLabels.value.map(({ name, count }) => [name, count])));
+/** The number of nodes that have each label, for each database whose names this page has read. */
+export const labelSizes = signal(new Map<string, Map<string, bigint>>());
+effect(() => {
+  if (namesReading.value.state !== "known") return;
+  const sizes = new Map(namesReading.value.value.labels.map(({ name, count }) => [name, count]));
+  labelSizes.value = new Map(labelSizes.peek()).set(database.peek(), sizes);
+});
 
 /** Returns the label that styles a node. It is the rarest, because a label that most nodes have tells them apart least. */
-export function mainLabel({ labels }: GraphNode): string | undefined {
+export function mainLabel({ labels, database }: GraphNode): string | undefined {
   if (labels.length < 2) return labels[0];
-  const sizeOf = (label: string) => labelSizes.value.get(label) ?? 0n;
+  const sizeOf = (label: string) => labelSizes.value.get(database)?.get(label) ?? 0n;
   return labels.reduce((rarest, label) => (sizeOf(label) < sizeOf(rarest) ? label : rarest));
 }
 
-export function colourOf(label: string | undefined): string {
+/** Returns the colour of a label. The labels of a database take the colours in the order in which the user has met them. */
+export function colourOf(label: string | undefined, database: string): string {
   if (label === undefined) return NEUTRAL;
-  const positions = met.get(paletteKey.value) ?? new Map<string, number>();
+  const positions = met.get(database) ?? storedPositions(database);
+  met.set(database, positions);
   if (!positions.has(label)) {
-    met.set(paletteKey.value, positions.set(label, positions.size));
-    if (positions.size <= KEPT_LABELS) queueMicrotask(storeLabels);
+    positions.set(label, positions.size);
+    if (positions.size <= KEPT_LABELS) queueMicrotask(() => storeLabels(database, [...positions.keys()]));
   }
   return chosen(label)?.colour ?? categoryColour(positions.get(label)!);
 }
 
-function storeLabels() {
-  metLabels.value = [...met]
-    .slice(-KEPT_DATABASES)
-    .map(([name, positions]) => [name, [...positions.keys()].slice(0, KEPT_LABELS)]);
+function storedPositions(database: string): Map<string, number> {
+  const labels = untracked(() => metLabels.value).find(([name]) => name === database)?.[1] ?? [];
+  return new Map(labels.map((label, position) => [label, position]));
+}
+
+function storeLabels(database: string, labels: string[]) {
+  const others = metLabels.value.filter(([name]) => name !== database).slice(1 - KEPT_DATABASES);
+  metLabels.value = [...others, [database, labels.slice(0, KEPT_LABELS)]];
 }
 
 /** Returns a colour as `#rrggbb`. Those beyond the palette are darker or lighter than it, so that they differ from it. */
@@ -79,8 +83,8 @@ export function chosen(label: string | undefined): Style | undefined {
   return styles.value.find((style) => style.label === label);
 }
 
-export function choose(label: string, change: Partial<Style>) {
-  const style = { label, colour: colourOf(label), ...chosen(label), ...change };
+export function choose(label: string, database: string, change: Partial<Style>) {
+  const style = { label, colour: colourOf(label, database), ...chosen(label), ...change };
   styles.value = [...styles.value.filter((other) => other.label !== label), style];
 }
 

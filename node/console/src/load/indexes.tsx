@@ -2,8 +2,8 @@
 // Without it, the time of a load grows with the square of the number of rows.
 
 import { useSignal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
-import { connect, database, poll, records, run } from "../database";
+import { connect, database, records, run } from "../database";
+import { useReading } from "../reading";
 import { type Rule, State } from "../schema/view";
 import { messageOf, quoted, shortened } from "../text";
 import type { Mapping } from "./mapping";
@@ -26,23 +26,22 @@ function serves({ entityType, type, labelsOrTypes, properties }: Rule, { label, 
 }
 
 export function MissingIndexes({ mapping }: { mapping: Mapping }) {
-  const indexes = useSignal<Rule[] | undefined>(undefined);
+  const scope = { database: database.value };
+  const indexes = useReading(() => records<Rule>("SHOW INDEXES", {}, scope), 1_000);
   const error = useSignal("");
-  const refresh = async () => (indexes.value = await records<Rule>("SHOW INDEXES"));
-  useEffect(() => poll(refresh, 2_000), [database.value]);
   const create = async ({ label, property }: Lookup) => {
     try {
       await connect();
-      await run(`CREATE INDEX IF NOT EXISTS FOR (n:${quoted(label)}) ON (n.${quoted(property)})`);
+      await run(`CREATE INDEX IF NOT EXISTS FOR (n:${quoted(label)}) ON (n.${quoted(property)})`, {}, scope);
       error.value = "";
-      await refresh();
     } catch (cause) {
       error.value = messageOf(cause);
     }
   };
   const warnings = lookupsOf(mapping).map((lookup) => {
-    const index = indexes.value?.find((rule) => serves(rule, lookup));
-    if (!indexes.value || index?.state === "ONLINE") return null;
+    if (indexes.state !== "known") return null;
+    const index = indexes.value.find((rule) => serves(rule, lookup));
+    if (index?.state === "ONLINE") return null;
     const name = <code>{`${shortened(lookup.label, 40)}(${shortened(lookup.property, 40)})`}</code>;
     return index ? (
       <p>

@@ -1,28 +1,28 @@
 // Sends the rows of a file in batches, each in its own transaction. A batch is never sent twice.
 
 import { signal } from "@preact/signals";
-import { codeOf, connect, database, run } from "../database";
-import { currentName } from "../databases/list";
-import { readNames } from "../schema/names";
-import { counted, grouped, messageOf } from "../text";
-import { type Dialect, recordsOf } from "./csv";
-import { type Mapping, rowOf, statementOf } from "./mapping";
+import { codeOf, connect, login, run } from "../database";
+import { refreshDatabase } from "../databases/list";
+import { counted, grouped, messageOf, shortened } from "../text";
+import { batchesOf, checkKeys, type SentRow, statementOf } from "./batches";
+import type { End, Plan } from "./mapping";
 
-/** A batch ends when it reaches either bound. */
-const BATCH_ROWS = 1_000;
-const BATCH_CHARACTERS = 500_000;
+/** The number of skipped rows that the page names. */
+const NAMED_ROWS = 100;
 
-/** The state of a load. Rows are counted from 1, without the header and empty lines. */
+/** The state of a load. Rows are counted from 1, without the header and empty rows. */
 export interface Progress {
   state: "running" | "stopping" | "stopped" | "failed" | "finished";
-  databaseName: string;
+  database: string;
   firstRow: number;
   /** The last row of the last committed batch. */
   lastRow: number;
   nodes: number;
   relationships: number;
-  /** The number of rows for which a node at one of the ends does not exist. */
-  unmatched: number;
+  /** The number of rows that have created no relationship, because an end does not identify one node. */
+  skipped: number;
+  /** A sentence for each of the first skipped rows. */
+  reasons: string[];
   /** The part of the file that has been read, from 0 to 1. */
   share: number;
   failure?: string;
@@ -35,7 +35,9 @@ export function isLoading(): boolean {
   return progress.value?.state === "running" || progress.value?.state === "stopping";
 }
 
-addEventListener("beforeunload", (event) => isLoading() && event.preventDefault());
+addEventListener("beforeunload", (event) => {
+  if (isLoading() && login.value.state === "accepted") event.preventDefault();
+});
 
 function update(change: Partial<Progress>) {
   progress.value = { ...progress.value!, ...change };
@@ -46,79 +48,77 @@ export function stopLoad() {
   update({ state: "stopping" });
 }
 
-export async function load(file: File, dialect: Dialect, mapping: Mapping, firstRow: number) {
-  const inDatabase = database.value;
+/** Loads the rows from `firstRow` on, and returns the last state. */
+export async function load(plan: Plan, database: string, firstRow: number): Promise<Progress> {
   progress.value = {
     state: "running",
-    databaseName: currentName.value,
+    database,
     firstRow,
     lastRow: firstRow - 1,
     nodes: 0,
     relationships: 0,
-    unmatched: 0,
+    skipped: 0,
+    reasons: [],
     share: 0,
   };
   try {
-    for await (const { rows, bytesRead } of batchesOf(file, dialect, mapping, firstRow)) {
-      if (progress.value.state === "stopping") return update({ state: "stopped" });
-      await send(statementOf(mapping), rows, inDatabase);
-      update({ share: bytesRead / file.size });
-    }
-    update({ state: "finished", share: 1 });
+    await checkKeys(plan);
+    update({ state: await sendAll(plan, firstRow) });
   } catch (cause) {
     update({ state: "failed", failure: messageOf(cause) });
-  } finally {
-    readNames().catch(() => {});
   }
+  refreshDatabase();
+  return progress.value;
 }
 
-async function* batchesOf(file: File, dialect: Dialect, mapping: Mapping, firstRow: number) {
-  let rows: object[] = [];
-  let characters = 0;
-  // The header has the number 0.
-  let number = 0;
-  try {
-    for await (const { fields, bytesRead } of recordsOf(file, dialect)) {
-      if (number >= firstRow) {
-        rows.push(rowOf(mapping, fields, number));
-        characters += fields.reduce((sum, field) => sum + field.length, 0);
-      }
-      number++;
-      if (rows.length < BATCH_ROWS && characters < BATCH_CHARACTERS) continue;
-      yield { rows, bytesRead };
-      rows = [];
-      characters = 0;
-    }
-  } catch (cause) {
-    throw new Error(`Row ${grouped(number)} cannot be read. ${messageOf(cause)}`);
+async function sendAll(plan: Plan, firstRow: number): Promise<"stopped" | "finished"> {
+  for await (const { rows, bytesRead } of batchesOf(plan, firstRow)) {
+    if (progress.value!.state === "stopping") return "stopped";
+    await send(plan, rows);
+    update({ share: bytesRead / plan.survey.file.size });
   }
-  if (rows.length > 0) yield { rows, bytesRead: file.size };
+  return "finished";
 }
 
-async function send(statement: string, rows: object[], inDatabase: string) {
+async function send(plan: Plan, rows: SentRow[]) {
   const before = progress.value!;
   const lastRow = before.lastRow + rows.length;
   await connect();
-  const result = await run(statement, { rows }, { inDatabase }).catch((cause) => {
+  const result = await run(statementOf(plan), { rows }, { database: before.database }).catch((cause) => {
     const batch = `Rows ${grouped(before.lastRow + 1)} to ${grouped(lastRow)}`;
     if (codeOf(cause).startsWith("Neo.ClientError.")) throw new Error(`${batch} were refused: ${messageOf(cause)}`);
     const reason = codeOf(cause).startsWith("Neo.") ? messageOf(cause) : "the connection to the member was lost.";
     throw new Error(`${batch} may or may not have been committed, so look for them before you resume: ${reason}`);
   });
   const counters = result.summary!.counters.updates();
+  const reasons = (result.rows as bigint[][]).map(([number, sources, targets]) => {
+    const { source = [], target = [] } = rows[Number(number - rows[0].number)];
+    const faults = [faultOf("start", plan.from, source, sources), faultOf("end", plan.to, target, targets)];
+    return `Row ${grouped(number)}: ${faults.filter((fault) => fault !== undefined).join(", and ")}.`;
+  });
   update({
     lastRow,
     nodes: before.nodes + Number(counters.nodesCreated),
     relationships: before.relationships + Number(counters.relationshipsCreated),
-    unmatched: before.unmatched + rows.length - Number(result.rows[0][0]),
+    skipped: before.skipped + reasons.length,
+    reasons: [...before.reasons, ...reasons].slice(0, NAMED_ROWS),
   });
 }
 
+/** Says why an end does not identify one node, if it does not. */
+function faultOf(side: string, { label, property }: End, ids: unknown[], found: bigint): string | undefined {
+  if (found === 1n) return undefined;
+  if (ids.length === 0) return `the ${side} is empty`;
+  const nodes = found === 0n ? "no node" : `${grouped(found)} nodes`;
+  return `the ${side} "${shortened(String(ids[0]), 60)}" matches ${nodes} in ${shortened(`${label}(${property})`, 80)}`;
+}
+
 /** Says exactly what a load has committed. */
-export function describe({ databaseName, firstRow, lastRow, nodes, relationships, unmatched }: Progress): string {
+export function describe({ database, firstRow, lastRow, nodes, relationships, skipped, reasons }: Progress): string {
   if (lastRow < firstRow) return "No row is known to be loaded.";
-  const loaded = `Rows ${grouped(firstRow)} to ${grouped(lastRow)} are loaded into ${databaseName}.`;
+  const loaded = `Rows ${grouped(firstRow)} to ${grouped(lastRow)} are loaded into ${database}`;
+  const exception = skipped > 0 ? `, except for ${counted(skipped, "row")}` : "";
   const created = `They created ${counted(nodes, "node")} and ${counted(relationships, "relationship")}.`;
-  const skipped = unmatched > 0 ? ` ${counted(unmatched, "row")} created nothing, because a node was not found.` : "";
-  return `${loaded} ${created}${skipped}`;
+  const limit = skipped > reasons.length ? ` The first ${reasons.length} skipped rows are listed.` : "";
+  return `${loaded}${exception}. ${created}${limit}`;
 }

@@ -2,11 +2,12 @@
 // instead. They end a script, because what follows may rely on them, as on `:begin`.
 
 import { records } from "../database";
-import { chooseDatabase } from "../databases/list";
+import { chooseDatabase, readDatabases } from "../databases/list";
+import { canonicalName } from "../databases/target";
 import { quoted, shortened } from "../text";
 import { literal } from "../values";
 import { findNodes } from "./find";
-import { type Frame, frames, type Outcome } from "./frames";
+import { enter, type Execution, frames, isRunning, type Outcome } from "./frames";
 import { asOf, chooseMoment } from "./moment";
 import { assign, parameters, Refusal } from "./parameters";
 
@@ -38,8 +39,9 @@ const HINTS = new Map([
   [":dbs", "SHOW DATABASES lists the databases."],
 ]);
 
-/** Gives no outcome where the command has nothing to show. The frame is the one in which it runs. */
-export async function runCommand(line: string, frame: Frame, cancel: AbortSignal): Promise<Outcome | undefined> {
+/** Gives no outcome where the command has nothing to show. */
+export async function runCommand(line: string, execution: Execution): Promise<Outcome | undefined> {
+  const { frame, database, cancel } = execution;
   const typed = line.match(/^:[^\s{]*/)![0];
   const [name, argument] = [typed.toLowerCase(), line.slice(typed.length).trim()];
   switch (name) {
@@ -47,21 +49,21 @@ export async function runCommand(line: string, frame: Frame, cancel: AbortSignal
     case ":params":
       // Neo4j Browser clears them with an empty map.
       if (/^(clear|\{\s*\})$/i.test(argument)) parameters.value = new Map();
-      else if (argument !== "" && argument !== "list") await assign(argument, cancel);
+      else if (argument !== "" && argument !== "list") await assign(argument, execution);
       return listParameters();
     case ":asof":
-      if (argument !== "") await chooseMoment(argument, cancel);
+      if (argument !== "") await chooseMoment(argument, database, cancel);
       return {
         kind: "note",
         message: `Statements read ${asOf.value ? `the graph as of ${asOf.value}` : "the present"}.`,
       };
     case ":find":
-      return findNodes(argument, cancel);
+      return findNodes(argument, enter(frame, { database, asOf: asOf.value }), cancel);
     case ":help":
     case ":?":
       return { kind: "note", message: "Statements end with a semicolon, and commands with their line.", entries: HELP };
     case ":clear":
-      frames.value = frames.value.filter((other) => other === frame);
+      frames.value = frames.value.filter(isRunning);
       return undefined;
     case ":schema":
     case ":sysinfo":
@@ -69,9 +71,9 @@ export async function runCommand(line: string, frame: Frame, cancel: AbortSignal
       return undefined;
     case ":play":
     case ":guide":
-      return play();
+      return play(execution);
     case ":use":
-      return use(argument.replaceAll("`", "").toLowerCase(), cancel);
+      return use(canonicalName(argument.replaceAll("`", "")), execution);
     default:
       throw new Refusal(HINTS.get(name) ?? `${shortened(typed, 40)} is no command of the console. :help lists them.`);
   }
@@ -86,8 +88,9 @@ function listParameters(): Outcome {
   return { kind: "note", message, entries };
 }
 
-async function play(): Promise<Outcome> {
-  if ((await records("MATCH (n) RETURN 1 AS one LIMIT 1")).length === 0) return { kind: "welcome" };
+async function play({ frame, database, cancel }: Execution): Promise<Outcome> {
+  const nodes = await records("MATCH (n) RETURN 1 AS one LIMIT 1", {}, { ...enter(frame, { database }), cancel });
+  if (nodes.length === 0) return { kind: "welcome", database };
   return {
     kind: "note",
     message:
@@ -97,10 +100,14 @@ async function play(): Promise<Outcome> {
 }
 
 /** An empty name chooses the user's home database. */
-async function use(name: string, cancel: AbortSignal): Promise<Outcome> {
+async function use(name: string, execution: Execution): Promise<Outcome> {
   if (name === "system")
     throw new Refusal("The database system has no graph. Commands about users, roles and databases run in any other.");
-  const [info] = await records<{ name: string }>("CALL db.info() YIELD name", {}, { cancel, inDatabase: name });
-  chooseDatabase(name);
+  const options = { database: name, cancel: execution.cancel };
+  const [info] = await records<{ name: string }>("CALL db.info() YIELD name", {}, options);
+  // The script may just have created the database.
+  await readDatabases();
+  chooseDatabase(info.name);
+  execution.database = info.name;
   return { kind: "note", message: `Statements run in the database ${info.name}.` };
 }

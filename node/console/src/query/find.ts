@@ -1,11 +1,10 @@
 // Finds nodes by a text in their properties. The cost is bounded: it reads indexes, and a limited number of nodes.
 
 import type { Node } from "neo4j-driver-lite";
-import { records } from "../database";
+import { records, type Scope } from "../database";
 import type { Rule } from "../schema/view";
 import { grouped, quoted } from "../text";
 import type { Outcome } from "./frames";
-import { momentMetadata } from "./moment";
 import { Refusal } from "./parameters";
 
 const MAX_FOUND = 50;
@@ -18,18 +17,27 @@ const OPERATORS = new Map([
   ["RANGE", "STARTS WITH"],
 ]);
 const SCANNED = `MATCH (n) WITH n LIMIT ${MAX_SCANNED}`;
-const SCAN = `${SCANNED} WITH n
-  WHERE any(key IN keys(n) WHERE toLower(toStringOrNull(n[key])) CONTAINS toLower($text)) RETURN n LIMIT ${MAX_FOUND}`;
+/**
+ * Finds the nodes that have each word in some property, or in some element of a list.
+ * Lists of floats are skipped if no word has a digit, because embeddings would take most of the time.
+ */
+const SCAN = `${SCANNED}
+  WITH n, [key IN keys(n) WHERE $hasDigit OR NOT n[key] IS :: LIST<FLOAT> | [] + n[key]] AS lists
+  WHERE all(word IN $words WHERE any(list IN lists WHERE any(value IN list WHERE
+    toLower(coalesce(toStringOrNull(value), apoc.convert.toJson(value))) CONTAINS toLower(word))))
+  RETURN n LIMIT ${MAX_FOUND}`;
 
 /** The argument is the text itself, or a string in double quotes. */
-export async function findNodes(argument: string, cancel: AbortSignal): Promise<Outcome> {
-  const text = unquoted(argument);
+export async function findNodes(argument: string, scope: Scope, cancel: AbortSignal): Promise<Outcome> {
+  const text = unquoted(argument).trim();
   if (text === "") throw new Refusal(":find needs a text, as in :find Ada.");
   const began = performance.now();
+  const parameters = { text, words: text.split(/\s+/), hasDigit: /\d/.test(text) };
   const read = <T>(statement: string) =>
-    records<T>(statement, { text }, { cancel, timeoutMs: FIND_WITHIN_MS, metadata: momentMetadata() });
+    records<T>(statement, parameters, { ...scope, cancel, timeoutMs: FIND_WITHIN_MS });
+  const indexes = await records<Rule>("SHOW INDEXES", {}, { database: scope.database, cancel });
   const found = new Map<string, Node>();
-  for (const statement of [...indexSearches(await records<Rule>("SHOW INDEXES", {}, { cancel })), SCAN]) {
+  for (const statement of [...indexSearches(indexes), SCAN]) {
     for (const { n } of await read<{ n: Node }>(statement)) found.set(n.elementId, n);
     if (found.size >= MAX_FOUND) break;
   }
@@ -46,6 +54,7 @@ export async function findNodes(argument: string, cancel: AbortSignal): Promise<
   return {
     kind: "done",
     result: { columns: ["node"], rows },
+    scope,
     milliseconds: performance.now() - began,
     notifications: [],
     remark,

@@ -2,12 +2,12 @@
 
 import { useSignal } from "@preact/signals";
 import { useEffect, useMemo } from "preact/hooks";
-import type { Result } from "../database";
+import type { Result, Scope } from "../database";
 import { download } from "../download";
 import { addResult, connectNodes, openNeighbours } from "../graph/explore";
 import { Graph, MAX_EDGES, MAX_NODES } from "../graph/model";
 import { GraphView } from "../graph/view";
-import { counted, grouped, shortened } from "../text";
+import { counted, grouped, messageOf, shortened } from "../text";
 import { text, toCsv, toJson } from "../values";
 import { PlanView } from "./plan";
 import { MAX_ROWS } from "./runner";
@@ -73,16 +73,18 @@ function summaryOf({ columns, rows, summary }: Result, milliseconds: number, isC
 
 interface Props {
   result: Result;
+  scope: Scope;
   milliseconds: number;
   /** Says how complete the result of a search is. */
   remark?: string;
 }
 
-export function ResultView({ result, milliseconds, remark }: Props) {
+export function ResultView({ result, scope, milliseconds, remark }: Props) {
   const { columns, rows } = result;
   const plan = result.summary?.profile || result.summary?.plan;
-  const graph = useMemo(() => addResult(new Graph(), rows), [result]);
-  useEffect(() => void connectNodes(graph).catch(() => {}), [graph]);
+  const graph = useMemo(() => addResult(new Graph(scope), rows), [result]);
+  const connectionFailure = useSignal("");
+  useEffect(() => void connectNodes(graph).catch((cause) => (connectionFailure.value = messageOf(cause))), [graph]);
   const tabs = [plan && "Plan", graph.nodes.length > 0 && "Graph", columns.length > 0 && ["Table", "JSON"]]
     .flat()
     .filter((tab) => typeof tab === "string");
@@ -120,6 +122,9 @@ export function ResultView({ result, milliseconds, remark }: Props) {
         )}
       </div>
       {remark && <p class="remark quiet">{remark}</p>}
+      {tab.value === "Graph" && connectionFailure.value && (
+        <p class="remark warn">Only the relationships in the result are drawn: {connectionFailure.value}</p>
+      )}
       {tab.value === "Graph" && !graph.isFull && <GraphView graph={graph} open={openNeighbours} />}
       {tab.value === "Graph" && graph.isFull && (
         <div class="empty">

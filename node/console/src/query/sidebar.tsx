@@ -1,12 +1,16 @@
 // Labels, types and property keys, each with a statement that shows it; examples for the sample; saved queries; the history.
 
+import { database } from "../database";
+import { isMissing } from "../databases/list";
 import { colourOf } from "../graph/style";
-import { history, saved, wantsExamples } from "../preferences";
-import { labels, propertyKeys, types } from "../schema/names";
+import { history, wantsExamples } from "../preferences";
+import { Known } from "../reading";
+import { type Names, namesReading } from "../schema/names";
 import { grouped, quoted, shortened } from "../text";
 import { addFrame } from "./frames";
-import { editor, runFrame, running, show } from "./runner";
+import { editor, runFrame, show } from "./runner";
 import { examples } from "./sample";
+import { SavedQueries } from "./saved";
 
 const SHOWN_NAMES = 200;
 
@@ -39,7 +43,7 @@ function Find() {
   const find = (event: Event) => {
     event.preventDefault();
     const text = new FormData(event.currentTarget as HTMLFormElement).get("text");
-    if (!running.value) runFrame(addFrame(`:find ${JSON.stringify(text)}`));
+    runFrame(addFrame(`:find ${JSON.stringify(text)}`));
   };
   return (
     <form role="search" onSubmit={find}>
@@ -48,22 +52,21 @@ function Find() {
   );
 }
 
-export function Sidebar() {
+function NameLists({ labels, types, propertyKeys }: Names) {
   return (
-    <aside>
-      <Find />
+    <>
       <h2>Labels</h2>
       <div class="chips">
-        {labels.value.slice(0, SHOWN_NAMES).map(({ name, count }) => (
+        {labels.slice(0, SHOWN_NAMES).map(({ name, count }) => (
           <button onClick={() => show(`MATCH (n:${quoted(name)}) RETURN n LIMIT 100`)}>
-            <i class="dot" style={{ color: colourOf(name) }} /> <bdi>{shortened(name, 40)}</bdi>{" "}
+            <i class="dot" style={{ color: colourOf(name, database.value) }} /> <bdi>{shortened(name, 40)}</bdi>{" "}
             <small>{grouped(count)}</small>
           </button>
         ))}
       </div>
       <h2>Types</h2>
       <div class="chips">
-        {types.value.slice(0, SHOWN_NAMES).map(({ name, count }) => (
+        {types.slice(0, SHOWN_NAMES).map(({ name, count }) => (
           <button onClick={() => show(`MATCH p = ()-[:${quoted(name)}]->() RETURN p LIMIT 100`)}>
             <bdi>{shortened(name, 40)}</bdi> <small>{grouped(count)}</small>
           </button>
@@ -71,27 +74,37 @@ export function Sidebar() {
       </div>
       <h2>Property keys</h2>
       <div class="chips" role="group" aria-label="Property keys">
-        {propertyKeys.value.slice(0, SHOWN_NAMES).map((key) => (
+        {propertyKeys.slice(0, SHOWN_NAMES).map((key) => (
           <button onClick={() => show(valuesOf(key))}>
             <bdi>{shortened(key, 40)}</bdi>
           </button>
         ))}
       </div>
+    </>
+  );
+}
+
+function MissingDatabase() {
+  if (database.value === "") return <p class="warn">You may not access any database.</p>;
+  return (
+    <p class="warn">
+      The database {shortened(database.value, 63)} does not exist, or you may not access it. Choose another in the
+      header.
+    </p>
+  );
+}
+
+export function Sidebar() {
+  return (
+    <aside>
+      <Find />
+      {isMissing.value ? (
+        <MissingDatabase />
+      ) : (
+        <Known reading={namesReading.value}>{(names) => <NameLists {...names} />}</Known>
+      )}
       <Examples />
-      <h2>Saved</h2>
-      <ul aria-label="Saved">
-        {saved.value.map((query) => (
-          <li>
-            <button onClick={() => editor.offer(query.text)}>{shortened(query.name, 80)}</button>
-            <button
-              aria-label={`Delete ${shortened(query.name, 80)}`}
-              onClick={() => (saved.value = saved.value.filter((other) => other !== query))}
-            >
-              ✕
-            </button>
-          </li>
-        ))}
-      </ul>
+      <SavedQueries />
       <h2>History {history.value.length > 0 && <button onClick={() => (history.value = [])}>Clear</button>}</h2>
       <ul aria-label="History" class="code">
         {history.value.slice(0, 30).map((text) => (

@@ -2,8 +2,11 @@
 
 import { signal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
+import { singleClick } from "../click";
+import { database } from "../database";
 import { wantsExamples } from "../preferences";
-import { shortened } from "../text";
+import { labels } from "../schema/names";
+import { printable, shortened } from "../text";
 import { closeFrame, type Frame, frames } from "./frames";
 import { Notifications } from "./notifications";
 import { ResultView } from "./result";
@@ -13,21 +16,23 @@ import { SAMPLE } from "./sample";
 const fullScreenElement = signal<Element | null>(null);
 document.addEventListener("fullscreenchange", () => (fullScreenElement.value = document.fullscreenElement));
 
-function Welcome({ frame }: { frame: Frame }) {
+function Welcome({ frame, inDatabase }: { frame: Frame; inDatabase: string }) {
   const create = async () => {
-    const created = await show(SAMPLE);
-    if (created?.outcome.value.kind !== "done") return;
+    const created = await show(SAMPLE, inDatabase);
+    if (created.outcome.value.kind !== "done") return;
     wantsExamples.value = true;
     [frame, created].forEach(closeFrame);
-    await show(OVERVIEW);
+    await show(OVERVIEW, inDatabase);
   };
+  if (inDatabase === database.value && labels.value.some(({ count }) => count > 0))
+    return <p class="empty">This graph was empty. Click Run again to see what it holds now.</p>;
   return (
     <div class="empty">
       <h2>This graph is empty</h2>
       <p>
         Write a CREATE above, load files with <code>kotoba load</code>, or begin with a few people and their boats.
       </p>
-      <button class="primary" disabled={running.value !== undefined} onClick={create}>
+      <button class="primary" disabled={running.value !== undefined} onClick={singleClick(create)}>
         Create a sample graph
       </button>
     </div>
@@ -42,11 +47,17 @@ function Outcome({ frame }: { frame: Frame }) {
     case "released":
       return <p class="empty">These rows were dropped to save memory.</p>;
     case "welcome":
-      return <Welcome frame={frame} />;
+      return <Welcome frame={frame} inDatabase={now.database} />;
     case "done":
       return (
         <>
-          <ResultView key={now} result={now.result} milliseconds={now.milliseconds} remark={now.remark} />
+          <ResultView
+            key={now}
+            result={now.result}
+            scope={now.scope}
+            milliseconds={now.milliseconds}
+            remark={now.remark}
+          />
           <Notifications all={now.notifications} />
         </>
       );
@@ -89,7 +100,16 @@ function FrameView({ frame }: { frame: Frame }) {
         <button class="code" title="Edit" onClick={() => editor.offer(frame.text)}>
           {shortened(frame.text, 300)}
         </button>
-        <button aria-disabled={running.value !== undefined} onClick={() => runFrame(frame)}>
+        {frame.scopes.value.length > 0 && (
+          <span class="scopes" title="Where the statements ran">
+            {printable(frame.scopes.value.join(", "))}
+          </span>
+        )}
+        <button
+          aria-disabled={running.value !== undefined}
+          title={`Run again in ${printable(frame.database)}`}
+          onClick={singleClick(() => running.value || runFrame(frame))}
+        >
           Run again
         </button>
         {document.fullscreenEnabled && (
@@ -97,7 +117,7 @@ function FrameView({ frame }: { frame: Frame }) {
             {isFullSize ? "Normal size" : "Full size"}
           </button>
         )}
-        <button aria-label="Close" title="Close" onClick={close}>
+        <button aria-label="Close" title="Close" onClick={singleClick(close)}>
           ✕
         </button>
       </div>

@@ -1,33 +1,14 @@
 // The view that asks: the editor above its results, beside the sidebar.
 
-import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import { saved } from "../preferences";
-import { readNames } from "../schema/names";
-import { frames } from "./frames";
+import { singleClick } from "../click";
+import { printable } from "../text";
 import { asOf } from "./moment";
 import { parameterField } from "./parameters";
 import { editor, OVERVIEW, runEditor, running, show } from "./runner";
+import { SaveForm } from "./saved";
 import { Sidebar } from "./sidebar";
 import { Stream } from "./stream";
-
-function Save() {
-  const [isNaming, field] = [useSignal(false), useRef<HTMLInputElement>(null)];
-  useEffect(() => field.current?.focus(), [isNaming.value]);
-  const keep = (event: Event) => {
-    event.preventDefault();
-    const name = field.current!.value.trim();
-    saved.value = [...saved.value.filter((other) => other.name !== name), { name, text: editor.text }];
-    isNaming.value = false;
-    editor.view.focus();
-  };
-  if (!isNaming.value) return <button onClick={() => (isNaming.value = true)}>Save…</button>;
-  return (
-    <form onSubmit={keep} onKeyDown={(event) => event.key === "Escape" && (isNaming.value = false)}>
-      <input ref={field} required aria-label="Name" placeholder="Name" /> <button>Save</button>
-    </form>
-  );
-}
 
 /** Hidden, it keeps its results. */
 export function QueryView({ isHidden }: { isHidden: boolean }) {
@@ -35,11 +16,7 @@ export function QueryView({ isHidden }: { isHidden: boolean }) {
   useEffect(() => {
     place.current!.append(editor.view.dom);
     editor.view.focus();
-    // What was asked before a login has failed, or was the result of another user.
-    frames.value = [];
-    show(OVERVIEW)
-      .then(readNames)
-      .catch(() => {});
+    show(OVERVIEW);
   }, []);
   const cancel = () => now?.cancel();
   return (
@@ -51,13 +28,17 @@ export function QueryView({ isHidden }: { isHidden: boolean }) {
       <section class="asking" aria-label="Statement">
         <div ref={place} />
         <div class="bar">
-          <button class="primary" title={now ? "Escape" : "Ctrl+Enter"} onClick={() => (now ? cancel() : runEditor())}>
+          <button
+            class="primary"
+            title={now ? "Escape" : "Ctrl+Enter"}
+            onClick={singleClick(() => (now ? cancel() : runEditor()))}
+          >
             {now ? "Cancel" : "Run"}
           </button>
-          <Save />
+          <SaveForm />
           {asOf.value && (
             <button title="Read the present again" onClick={() => (asOf.value = "")}>
-              As of {asOf.value} ×
+              As of {printable(asOf.value)} ×
             </button>
           )}
           <input

@@ -1,7 +1,8 @@
-// The names that the graph has, for the sidebar, the completion and the picture of the schema.
+// The names that the current database has, for the sidebar, the completion and the picture of the schema.
 
-import { signal } from "@preact/signals";
+import { batch, computed, signal } from "@preact/signals";
 import { database, records } from "../database";
+import { attempt, type Reading, WAITING } from "../reading";
 
 export interface Counted {
   name: string;
@@ -19,31 +20,52 @@ export interface Sampled {
 
 export const SAMPLE = 100;
 
-export const labels = signal<Counted[]>([]);
-export const types = signal<Counted[]>([]);
-export const propertyKeys = signal<string[]>([]);
-export const sampled = signal<Sampled[]>([]);
+export interface Names {
+  labels: Counted[];
+  types: Counted[];
+  propertyKeys: string[];
+}
+
+export const namesReading = signal<Reading<Names>>(WAITING);
+export const sampleReading = signal<Reading<Sampled[]>>(WAITING);
+/** These lists are empty while they are not known. */
+export const labels = computed(() => (namesReading.value.state === "known" ? namesReading.value.value.labels : []));
+export const types = computed(() => (namesReading.value.state === "known" ? namesReading.value.value.types : []));
+export const sampled = computed(() => (sampleReading.value.state === "known" ? sampleReading.value.value : []));
 export const functions = signal<string[]>([]);
 export const procedures = signal<string[]>([]);
 
+/** The number of the newest request for names. The answers to earlier ones are dropped. */
+let newest = 0;
+
 /** Clears the names of the database that was in use. */
 export function forgetNames() {
-  for (const names of [labels, types, propertyKeys, sampled]) names.value = [];
+  newest++;
+  batch(() => (namesReading.value = sampleReading.value = WAITING));
 }
 
-/** The sample comes last: it may take too long, and the rest is of use without it. */
+/** Reads the names again. The sample comes last: it may take too long, and the rest is of use without it. */
 export async function readNames() {
-  const inDatabase = database.value;
-  const read = async <T>(text: string) => {
-    const rows = await records<T>(text, {}, { inDatabase });
-    if (inDatabase !== database.value) throw new Error("Another database was chosen.");
-    return rows;
-  };
-  const names = async (text: string) => (await read<{ name: string }>(text)).map(({ name }) => name);
-  labels.value = await read("CALL kotoba.labelCounts() YIELD label, count RETURN label AS name, count");
-  types.value = await read("CALL kotoba.relationshipCounts() YIELD type, count RETURN type AS name, count");
-  functions.value = await names("SHOW FUNCTIONS");
-  procedures.value = await names("SHOW PROCEDURES");
-  propertyKeys.value = await names("CALL db.propertyKeys() YIELD propertyKey RETURN propertyKey AS name ORDER BY name");
-  sampled.value = await read(`CALL apoc.meta.data({sample: ${SAMPLE}})`);
+  const request = ++newest;
+  const scope = { database: database.value };
+  const read = <T>(text: string) => records<T>(text, {}, scope);
+  const readList = async (text: string) => (await read<{ name: string }>(text)).map(({ name }) => name);
+  const readAll = async (): Promise<Names> => ({
+    labels: await read("CALL kotoba.labelCounts() YIELD label, count RETURN label AS name, count"),
+    types: await read("CALL kotoba.relationshipCounts() YIELD type, count RETURN type AS name, count"),
+    propertyKeys: await readList("CALL db.propertyKeys() YIELD propertyKey RETURN propertyKey AS name ORDER BY name"),
+  });
+
+  const names = await attempt(readAll());
+  if (request !== newest) return;
+  namesReading.value = names;
+  if (names.state !== "known") {
+    sampleReading.value = names;
+    return;
+  }
+  // The completion offers fewer words if these fail.
+  functions.value = await readList("SHOW FUNCTIONS").catch(() => functions.value);
+  procedures.value = await readList("SHOW PROCEDURES").catch(() => procedures.value);
+  const sample = await attempt(read<Sampled>(`CALL apoc.meta.data({sample: ${SAMPLE}})`));
+  if (request === newest) sampleReading.value = sample;
 }

@@ -1,12 +1,13 @@
 // The schema: labels and the types between them as a picture; indexes and constraints, live.
 
-import { useComputed, useSignal } from "@preact/signals";
+import { useComputed } from "@preact/signals";
 import { useEffect } from "preact/hooks";
-import { poll, records } from "../database";
+import { database, records } from "../database";
 import { Graph } from "../graph/model";
 import { GraphView } from "../graph/view";
-import { grouped, messageOf, printable } from "../text";
-import { labels, readNames, SAMPLE, sampled, types } from "./names";
+import { Known, useReading } from "../reading";
+import { grouped, printable } from "../text";
+import { labels, namesReading, readNames, SAMPLE, sampled, sampleReading, types } from "./names";
 
 export interface Rule {
   entityType: string;
@@ -27,7 +28,7 @@ function picture(): Graph {
     );
     return Object.fromEntries(own.map((row) => [row.property, row.type]));
   };
-  const graph = new Graph();
+  const graph = new Graph({ database: database.value });
   for (const { name, count } of labels.value) {
     graph.addNode({ id: name, labels: [name], properties: propertiesOf(name, "node"), caption: name, count });
   }
@@ -44,7 +45,8 @@ function picture(): Graph {
 
 export function State({ rule }: { rule: Rule }) {
   if (rule.state === "FAILED") return <span class="bad">failed: {printable(rule.failureMessage ?? "")}</span>;
-  if (rule.state !== "POPULATING") return <span class="good">online</span>;
+  if (rule.state === "ONLINE") return <span class="good">online</span>;
+  if (rule.state !== "POPULATING") return <span>{rule.state?.toLowerCase()}</span>;
   return (
     <>
       <progress max={100} value={rule.populationPercent} aria-label="built" /> {Math.floor(rule.populationPercent ?? 0)}{" "}
@@ -53,49 +55,58 @@ export function State({ rule }: { rule: Rule }) {
   );
 }
 
-function Rules({ title, rules }: { title: string; rules: Rule[] }) {
+function RuleTable({ rules }: { rules: Rule[] }) {
+  if (rules.length === 0) return <p class="quiet">None.</p>;
+  return (
+    <table>
+      {rules.map((rule) => (
+        <tr>
+          <th scope="row">{printable(rule.name)}</th>
+          <td>{rule.type.toLowerCase().replaceAll("_", " ")}</td>
+          <td class="code">{printable(`${rule.labelsOrTypes.join()}(${rule.properties.join(", ")})`)}</td>
+          <td>{rule.state && <State rule={rule} />}</td>
+        </tr>
+      ))}
+    </table>
+  );
+}
+
+function Rules({ title, statement }: { title: string; statement: string }) {
+  const rules = useReading(() => records<Rule>(statement, {}, { database: database.value }), 1_000);
   return (
     <section aria-label={title}>
       <h2>{title}</h2>
-      {rules.length === 0 && <p class="quiet">None.</p>}
-      <table>
-        {rules.map((rule) => (
-          <tr>
-            <th scope="row">{printable(rule.name)}</th>
-            <td>{rule.type.toLowerCase().replaceAll("_", " ")}</td>
-            <td class="code">{printable(`${rule.labelsOrTypes.join()}(${rule.properties.join(", ")})`)}</td>
-            <td>{rule.state && <State rule={rule} />}</td>
-          </tr>
-        ))}
-      </table>
+      <Known reading={rules}>{(rules) => <RuleTable rules={rules} />}</Known>
     </section>
   );
 }
 
-export function SchemaView() {
-  const [indexes, constraints, error] = [useSignal<Rule[]>([]), useSignal<Rule[]>([]), useSignal("")];
+function Picture() {
   const graph = useComputed(picture);
-  useEffect(() => {
-    readNames().catch((cause) => (error.value = messageOf(cause)));
-    return poll(async () => {
-      indexes.value = await records("SHOW INDEXES");
-      constraints.value = await records("SHOW CONSTRAINTS");
-    }, 1_000);
-  }, []);
+  if (labels.value.length === 0) return <p class="quiet">No node has a label yet.</p>;
+  return (
+    <>
+      <p class="quiet">
+        Counts are exact. Relationships and properties are those of {grouped(SAMPLE)} nodes of each label.
+      </p>
+      <Known reading={sampleReading.value}>{() => null}</Known>
+      <div class="picture">
+        <GraphView graph={graph.value} />
+      </div>
+    </>
+  );
+}
+
+export function SchemaView() {
+  useEffect(() => void readNames(), []);
   return (
     <main class="page">
       <section aria-label="Labels and types">
         <h2>Labels and types</h2>
-        <p class="quiet">
-          Counts are exact. Relationships and properties are those of {grouped(SAMPLE)} nodes of each label.
-        </p>
-        {error.value && <pre class="error">{error.value}</pre>}
-        <div class="picture">
-          {labels.value.length > 0 ? <GraphView graph={graph.value} /> : <p class="empty">No node has a label yet.</p>}
-        </div>
+        <Known reading={namesReading.value}>{() => <Picture />}</Known>
       </section>
-      <Rules title="Indexes" rules={indexes.value} />
-      <Rules title="Constraints" rules={constraints.value} />
+      <Rules title="Indexes" statement="SHOW INDEXES" />
+      <Rules title="Constraints" statement="SHOW CONSTRAINTS" />
     </main>
   );
 }

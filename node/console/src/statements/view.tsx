@@ -1,20 +1,25 @@
-// The statements that are running in the cluster, and those that have taken the most time.
+// The open transactions of the cluster, and the statements that have taken the most time.
 
 import { useSignal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
-import { isForbidden, OWN_PREFIX, poll, records } from "../database";
+import { singleClick } from "../click";
+import { agreedStatus } from "../cluster/status";
+import { OWN_PREFIX, records, SYSTEM } from "../database";
+import { Known, useReading } from "../reading";
 import { type Column, Table } from "../table";
-import { messageOf, printable } from "../text";
+import { grouped, messageOf, printable } from "../text";
 
 const SHOWN = 50;
 /** The number of rows that are read for sorting and filtering. */
 const MAX_ROWS = 1_000;
 /** A statement of the console is listed after this time, so that a slow one can be seen and terminated. */
 const OWN_LISTED_AFTER_MS = 5_000;
-const RUNNING = `SHOW TRANSACTIONS YIELD database, transactionId, username, status, currentQuery, currentQueryElapsedTime
-  WHERE NOT currentQuery STARTS WITH $own OR currentQueryElapsedTime.milliseconds >= ${OWN_LISTED_AFTER_MS}
-  RETURN database, transactionId, username, status, currentQuery, currentQueryElapsedTime.milliseconds AS elapsedMs
-  ORDER BY elapsedMs DESC LIMIT ${MAX_ROWS}`;
+const TRANSACTIONS = `SHOW TRANSACTIONS
+  YIELD database, transactionId, username, status, elapsedTime, idleTime,
+    currentQuery, currentQueryStatus, currentQueryElapsedTime
+  WHERE NOT currentQuery STARTS WITH $own OR elapsedTime.milliseconds >= ${OWN_LISTED_AFTER_MS}
+  RETURN database, transactionId, username, status, currentQuery, currentQueryStatus = 'idle' AS isIdle,
+    elapsedTime.milliseconds AS openMs, idleTime.seconds AS idleSeconds, currentQueryElapsedTime.milliseconds AS statementMs
+  ORDER BY openMs DESC LIMIT ${MAX_ROWS}`;
 const TOTALS = `CALL kotoba.statementStatistics(false, true)
   YIELD statement, database, calls, totalMs, longestMs, rows, reads, retries, isComplete
   WHERE NOT statement STARTS WITH $own
@@ -26,7 +31,11 @@ interface Transaction {
   username: string;
   status: string;
   currentQuery: string;
-  elapsedMs: bigint | null;
+  /** Whether the transaction waits for its client. Its status is "Running" even then. */
+  isIdle: boolean;
+  openMs: bigint;
+  idleSeconds: bigint;
+  statementMs: bigint | null;
 }
 
 interface Totals {
@@ -42,15 +51,11 @@ interface Totals {
   isComplete: boolean;
 }
 
-function Running({ running }: { running: Transaction[] }) {
+function Transactions({ transactions }: { transactions: Transaction[] }) {
   const answer = useSignal("");
   const terminate = async (id: string) => {
     try {
-      const [{ message }] = await records<{ message: string }>(
-        "TERMINATE TRANSACTIONS $id",
-        { id },
-        { inDatabase: "system" },
-      );
+      const [{ message }] = await records<{ message: string }>("TERMINATE TRANSACTIONS $id", { id }, SYSTEM);
       answer.value = printable(`${id}: ${message}`);
     } catch (cause) {
       answer.value = messageOf(cause);
@@ -59,37 +64,43 @@ function Running({ running }: { running: Transaction[] }) {
   const columns: Column<Transaction>[] = [
     statementColumn((one) => one.currentQuery),
     { name: "Database", value: (one) => one.database },
-    { name: "Time, ms", value: (one) => one.elapsedMs ?? 0 },
-    { name: "Status", value: (one) => one.status },
+    { name: "Open, ms", value: (one) => one.openMs },
+    { name: "Statement, ms", value: (one) => one.statementMs ?? "" },
+    { name: "Status", value: (one) => (one.isIdle ? `Idle for ${grouped(one.idleSeconds)} s` : one.status) },
     { name: "User", value: (one) => one.username },
     {
       name: "Transaction",
       value: (one) => one.transactionId,
       cell: ({ transactionId }) => (
         <>
-          {printable(transactionId)} <button onClick={() => terminate(transactionId)}>Terminate</button>
+          {printable(transactionId)} <button onClick={singleClick(() => terminate(transactionId))}>Terminate</button>
         </>
       ),
     },
   ];
+  const cluster = agreedStatus.value;
+  const hasSilentMember =
+    cluster.state === "known"
+      ? cluster.value.members.some(({ health }) => health !== "alive")
+      : cluster.state === "failed";
   return (
-    <section aria-label="Running" tabIndex={0}>
-      <h2>Running</h2>
-      {running.length === 0 ? (
+    <>
+      {hasSilentMember && <p class="warn">A member does not answer, so its transactions may be missing.</p>}
+      {transactions.length === 0 ? (
         <p class="quiet">No open transaction matches.</p>
       ) : (
-        <Table columns={columns} rows={running} keyOf={(one) => one.transactionId} limit={SHOWN} />
+        <Table columns={columns} rows={transactions} keyOf={(one) => one.transactionId} limit={SHOWN} />
       )}
       {answer.value && <p role="status">{answer.value}</p>}
-    </section>
+    </>
   );
 }
 
 function statementColumn<Row>(textOf: (row: Row) => string): Column<Row> {
-  return { name: "Statement", value: textOf, cell: (row) => <pre>{printable(textOf(row))}</pre> };
+  return { name: "Statement", value: textOf, cell: (row) => <pre class="statement">{printable(textOf(row))}</pre> };
 }
 
-function Statistics({ totals, error }: { totals: Totals[]; error: string }) {
+function Statistics({ totals }: { totals: Totals[] }) {
   const columns: Column<Totals>[] = [
     statementColumn((one) => one.statement),
     { name: "Database", value: (one) => one.database ?? "" },
@@ -102,36 +113,21 @@ function Statistics({ totals, error }: { totals: Totals[]; error: string }) {
     { name: "Retries", value: (one) => one.retries },
   ];
   return (
-    <section aria-label="Statistics" tabIndex={0}>
-      <h2>Statistics</h2>
+    <>
       {totals.some((one) => !one.isComplete) && (
         <p class="warn">A member has not answered, so its calls are missing.</p>
       )}
-      {error ? <pre class="error">{error}</pre> : <Table columns={columns} rows={totals} limit={SHOWN} />}
-    </section>
+      <Table columns={columns} rows={totals} limit={SHOWN} />
+    </>
   );
 }
 
 export function StatementsView() {
-  const running = useSignal<Transaction[]>([]);
-  const totals = useSignal<Totals[]>([]);
-  const error = useSignal("");
-  const maySeeTotals = useSignal(true);
+  const transactions = useReading(() => records<Transaction>(TRANSACTIONS, { own: OWN_PREFIX }, SYSTEM), 2_000);
+  const totals = useReading(() => records<Totals>(TOTALS, { own: OWN_PREFIX }, SYSTEM), 2_000);
   const filter = useSignal("");
-  const refresh = async () => {
-    const parameters = { own: OWN_PREFIX };
-    try {
-      running.value = await records<Transaction>(RUNNING, parameters, { inDatabase: "system" });
-      if (!maySeeTotals.value) return;
-      totals.value = await records<Totals>(TOTALS, parameters, { inDatabase: "system" });
-      error.value = "";
-    } catch (cause) {
-      error.value = messageOf(cause);
-      if (isForbidden(cause)) maySeeTotals.value = false;
-    }
-  };
-  useEffect(() => poll(refresh, 2_000), []);
-  const matches = (...texts: string[]) => texts.some((text) => text.toLowerCase().includes(filter.value.toLowerCase()));
+  const matches = (...texts: string[]) =>
+    texts.some((text) => text.toLowerCase().includes(filter.value.trim().toLowerCase()));
   return (
     <main class="page">
       <input
@@ -140,11 +136,20 @@ export function StatementsView() {
         placeholder="Filter by text, database or user"
         onInput={(event) => (filter.value = event.currentTarget.value)}
       />
-      <Running running={running.value.filter((one) => matches(one.currentQuery, one.database, one.username))} />
-      <Statistics
-        totals={totals.value.filter((one) => matches(one.statement, one.database ?? ""))}
-        error={error.value}
-      />
+      <section aria-label="Open transactions" tabIndex={0}>
+        <h2>Open transactions</h2>
+        <Known reading={transactions}>
+          {(all) => (
+            <Transactions transactions={all.filter((one) => matches(one.currentQuery, one.database, one.username))} />
+          )}
+        </Known>
+      </section>
+      <section aria-label="Statistics" tabIndex={0}>
+        <h2>Statistics</h2>
+        <Known reading={totals}>
+          {(all) => <Statistics totals={all.filter((one) => matches(one.statement, one.database ?? ""))} />}
+        </Known>
+      </section>
     </main>
   );
 }

@@ -1,6 +1,6 @@
 // The view that asks: the editor above its results, beside the sidebar.
 
-import { useEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { singleClick } from "../click";
 import { printable } from "../text";
 import { asOf } from "./moment";
@@ -13,7 +13,8 @@ import { Stream } from "./stream";
 /** Hidden, it keeps its results. */
 export function QueryView({ isHidden }: { isHidden: boolean }) {
   const [place, now] = [useRef<HTMLDivElement>(null), running.value];
-  useEffect(() => {
+  // The overview begins before the first paint, so that it never replaces a text that the user has typed.
+  useLayoutEffect(() => {
     place.current!.append(editor.view.dom);
     editor.view.focus();
     show(OVERVIEW);

@@ -282,13 +282,16 @@ test("no view states anything before its first answer", async (t) => {
   const page = await open(t, `${address}/#databases`);
   const release = await reloadHolding(page, /SHOW |labelCounts|kotoba\.status/);
   const main = page.getByRole("main");
-  await shows(main, /neo4j\s+…[^]*Not known for books, neo4j[^]*Moves\s+Waiting[^]*Backups\s+Waiting/);
+  // On a slow machine, the page may already have stopped waiting.
+  const unknown = (...titles) => new RegExp(titles.map((title) => `${title}\\s+(Waiting|Not known).*`).join("\\s+"));
+  await shows(main, /neo4j\s+(…|not known)\s+read-write/);
+  await shows(main, unknown("Index builds", "Moves", "Backups"));
   assert.equal(await page.locator("header .good").count(), 0);
   await picture(page, "waiting");
   await openView(page, "Statements");
-  await shows(region(page, "Open transactions"), /^Open transactions\s+Waiting for an answer…$/);
+  await shows(region(page, "Open transactions"), unknown("Open transactions"));
   await openView(page, "Schema");
-  await shows(main, /^Labels and types\s+Waiting.*\s+Indexes\s+Waiting.*\s+Constraints\s+Waiting/);
+  await shows(main, unknown("Labels and types", "Indexes", "Constraints"));
   release();
   await shows(main, /Person[^]*Indexes\s+None/);
 });

@@ -22,19 +22,12 @@ pub(super) fn start_column(header: &Header) -> Option<usize> {
 }
 
 pub(super) fn layouts(header: &Header, start: usize) -> Result<(NodeLayout, EdgeLayout), LayoutError> {
-    let end = |column| End {
-        columns: vec![column],
-        space: String::new(),
-        prefix: String::new(),
-    };
+    let end = |column| End::new(vec![column], "", "");
     let nodes = NodeLayout {
         id: vec![0],
         space: String::new(),
         labels: Vec::new(),
-        label_columns: vec![LabelColumn {
-            index: 1,
-            names: Default::default(),
-        }],
+        label_columns: vec![LabelColumn::new(1)],
         shared: properties(header, 2..start)?,
     };
     let edges = EdgeLayout {
@@ -54,12 +47,7 @@ fn properties(header: &Header, columns: Range<usize>) -> Result<Shared, LayoutEr
         let typed = name.rsplit_once(':').filter(|_| has_types);
         let typed = typed.and_then(|(key, value_type)| Some((key, value_type.parse().ok()?)));
         let (key, value_type) = typed.unwrap_or((name, ValueType::String));
-        Column {
-            index,
-            key: key.to_owned(),
-            value_type,
-            defaults: Defaults::default(),
-        }
+        Column::new(index, key, (value_type, Defaults::default()))
     };
     Shared::new(header.len(), columns.map(column).collect(), Vec::new(), LABEL_SEPARATOR)
 }

@@ -126,47 +126,39 @@ impl Default for Format {
 }
 
 impl Dialect {
-    pub(super) fn of_mapping(mapping: &Mapping) -> Result<Self, LayoutError> {
-        let wrong = |setting| move |value| LayoutError::Setting { setting, value };
-        let separator = |text: &Option<String>| text.as_deref().map(parse_separator).transpose();
-        let quote = mapping.quote.as_deref().map(parse_quote).transpose();
-        let encoding = mapping.encoding.as_deref().map(parse_encoding).transpose();
-        let decimal = mapping.decimal.as_deref().map(str::parse).transpose();
-        let date_format = mapping.date_format.as_deref().map(parse_date_format).transpose();
-        if mapping.keep_spaces && mapping.trim_strings {
-            return Err(wrong("trim_strings")("not allowed with keep_spaces".to_owned()));
+    /// Returns these options, with those of a mapping where the user has given none.
+    pub(super) fn or_mapping(&self, mapping: &Mapping) -> Result<Self, LayoutError> {
+        fn parsed<T>(
+            setting: &'static str,
+            text: &Option<String>,
+            parse: fn(&str) -> Result<T, String>,
+        ) -> Result<Option<T>, LayoutError> {
+            let value = text.as_deref().map(parse).transpose();
+            value.map_err(|value| LayoutError::Setting { setting, value })
         }
-        Ok(Dialect {
-            delimiter: separator(&mapping.delimiter).map_err(wrong("delimiter"))?,
-            array_delimiter: separator(&mapping.array_delimiter).map_err(wrong("array_delimiter"))?,
-            quote: quote.map_err(wrong("quote"))?,
-            encoding: encoding.map_err(wrong("encoding"))?,
-            skip_lines: mapping.skip_lines,
-            decimal: decimal.map_err(wrong("decimal"))?,
-            date_format: date_format.map_err(wrong("date_format"))?,
-            nulls: mapping.null.clone(),
-            keep_spaces: mapping.keep_spaces,
-            trim_strings: mapping.trim_strings,
-            fill_short_rows: mapping.fill_short_rows,
-            ..Dialect::default()
-        })
-    }
 
-    pub(super) fn or(&self, other: &Dialect) -> Dialect {
-        Dialect {
-            delimiter: self.delimiter.or(other.delimiter),
-            array_delimiter: self.array_delimiter.or(other.array_delimiter),
-            quote: self.quote.or(other.quote),
-            encoding: self.encoding.or(other.encoding),
-            skip_lines: self.skip_lines.or(other.skip_lines),
-            decimal: self.decimal.or(other.decimal),
-            date_format: self.date_format.clone().or(other.date_format.clone()),
-            nulls: [self.nulls.as_slice(), &other.nulls].concat(),
-            keep_spaces: self.keep_spaces || other.keep_spaces && !self.trim_strings,
-            trim_strings: self.trim_strings || other.trim_strings && !self.keep_spaces,
-            fill_short_rows: self.fill_short_rows || other.fill_short_rows,
-            ..self.clone()
+        if mapping.keep_spaces && mapping.trim_strings {
+            let (setting, value) = ("trim_strings", "not allowed with keep_spaces".to_owned());
+            return Err(LayoutError::Setting { setting, value });
         }
+        let delimiter = parsed("delimiter", &mapping.delimiter, parse_separator)?;
+        let array_delimiter = parsed("array_delimiter", &mapping.array_delimiter, parse_separator)?;
+        let encoding = parsed("encoding", &mapping.encoding, parse_encoding)?;
+        let date_format = parsed("date_format", &mapping.date_format, parse_date_format)?;
+        Ok(Dialect {
+            delimiter: self.delimiter.or(delimiter),
+            array_delimiter: self.array_delimiter.or(array_delimiter),
+            quote: self.quote.or(parsed("quote", &mapping.quote, parse_quote)?),
+            encoding: self.encoding.or(encoding),
+            skip_lines: self.skip_lines.or(mapping.skip_lines),
+            decimal: self.decimal.or(parsed("decimal", &mapping.decimal, str::parse)?),
+            date_format: self.date_format.clone().or(date_format),
+            nulls: [self.nulls.as_slice(), &mapping.null].concat(),
+            keep_spaces: self.keep_spaces || mapping.keep_spaces && !self.trim_strings,
+            trim_strings: self.trim_strings || mapping.trim_strings && !self.keep_spaces,
+            fill_short_rows: self.fill_short_rows || mapping.fill_short_rows,
+            ..self.clone()
+        })
     }
 
     /// Returns whether the user has given an option that only tables have.

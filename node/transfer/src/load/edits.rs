@@ -4,8 +4,8 @@
 use csv::StringRecord;
 use kotoba_proto::v1::Value;
 
+use super::cells::plain_text;
 use super::guess::whole_ids;
-use super::parquet::plain_text;
 
 /// The characters that count as spaces around a field.
 pub(super) const BLANKS: [char; 2] = [' ', '\t'];

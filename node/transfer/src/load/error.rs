@@ -18,16 +18,6 @@ pub enum LoadError {
     NoFileFits { path: PathBuf },
     #[error("{}: {problem}", path.display())]
     Layout { path: PathBuf, problem: LayoutError },
-    #[error(
-        "{}: {problem}\nThis mapping describes the files as far as they can be guessed. Check the ends, save it as \
-         mapping.toml, and give --mapping mapping.toml in place of the files.\n{mapping}",
-        path.display()
-    )]
-    NeedsMapping {
-        path: PathBuf,
-        problem: Box<LayoutError>,
-        mapping: String,
-    },
     #[error("mapping {} is invalid: {source}", path.display())]
     Mapping {
         path: PathBuf,
@@ -76,10 +66,7 @@ impl CommandError for LoadError {
     fn exit_code(&self) -> Exit {
         match self {
             LoadError::Send { source: error, .. } | LoadError::Cluster(error) => exit_code_of(error),
-            LoadError::Open { .. }
-            | LoadError::Layout { .. }
-            | LoadError::NeedsMapping { .. }
-            | LoadError::Mapping { .. } => Exit::Usage,
+            LoadError::Open { .. } | LoadError::Layout { .. } | LoadError::Mapping { .. } => Exit::Usage,
             _ => Exit::Refused,
         }
     }
@@ -118,8 +105,8 @@ pub enum LayoutError {
     )]
     NoEnds { present: String },
     #[error(
-        "the id {id:?} is also in {other}, but plain tables share one set of ids unless --start-label and --end-label \
-         name the table of each end"
+        "the id {id:?} is also in {other}, but plain tables share one set of ids: give the label of each end, as in \
+         --start-label Person --end-label Movie, or give each table its id_space in a --mapping"
     )]
     SharedId { id: String, other: String },
     #[error("column {0} cannot have two roles: name another column for one of them")]
@@ -222,6 +209,11 @@ impl LayoutError {
     pub(super) fn ambiguous(observation: String, one: &str, other: &str) -> Self {
         let meanings = [one, other].map(str::to_owned);
         LayoutError::Ambiguous { observation, meanings }
+    }
+
+    pub(super) fn no_column(header: &csv::StringRecord, column: &str) -> Self {
+        let (column, present) = (column.to_owned(), Vec::from_iter(header).join(", "));
+        LayoutError::NoColumn { column, present }
     }
 
     pub(super) fn no_header(first: &csv::StringRecord) -> Self {

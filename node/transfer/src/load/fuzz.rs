@@ -3,16 +3,18 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use super::dialect::Dialect;
+use super::LoadArgs;
 use super::plan::Plan;
 use super::remarks::Remarks;
 use super::sender::Kind;
 
 /// Reads a file as one of relationships and as one of nodes. Returns the number of nodes that it would load.
 pub fn read_file(path: &Path) -> Option<usize> {
-    let (files, dialect) = ([path.display().to_string()], Dialect::default());
-    drop(Plan::of_headers(&[], &files, None, &dialect));
-    let source = Plan::of_headers(&files, &[], None, &dialect).ok()?.nodes.pop()?;
+    let mut arguments = LoadArgs::default();
+    arguments.relationships.push(path.display().to_string());
+    drop(Plan::of_arguments(&arguments));
+    arguments.nodes.append(&mut arguments.relationships);
+    let source = Plan::of_arguments(&arguments).ok()?.nodes.pop()?;
     let mut nodes = 0;
     let scanned = source.table.scan(|record| {
         nodes += usize::from(source.layout.row(record, &source.table.notation).is_ok());
@@ -23,7 +25,11 @@ pub fn read_file(path: &Path) -> Option<usize> {
 
 /// Reads a file as `kotoba load FILE` reads GraphML and APOC's JSON. Returns the number of entities that it would load.
 pub fn read_document(path: &Path) -> Option<usize> {
-    let plan = Plan::of_headers(&[], &[], Some(path), &Dialect::default()).ok()?;
+    let arguments = LoadArgs {
+        dir: Some(path.to_owned()),
+        ..LoadArgs::default()
+    };
+    let plan = Plan::of_arguments(&arguments).ok()?;
     let mut count = 0;
     for kind in [Kind::Nodes, Kind::Edges] {
         let mut entities = plan.node_documents.first()?.open(kind, &Arc::default()).ok()?;

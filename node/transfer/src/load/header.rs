@@ -16,27 +16,17 @@ pub(crate) const ARRAY_DELIMITER: &str = "array-delimiter";
 /// What one column of a header is.
 #[derive(Clone, Debug, PartialEq)]
 enum Role {
-    Id {
-        space: String,
-        key: Option<String>,
-        value_type: Option<ValueType>,
-    },
+    /// This has the id space, and the key and the type of the property that stores the id.
+    Id(String, Option<String>, Option<ValueType>),
     Label,
-    Start {
-        space: String,
-    },
-    End {
-        space: String,
-    },
+    /// The ends have their id spaces.
+    Start(String),
+    End(String),
     Type,
     Ignore,
     /// As behind a delimiter at the end of each line: it has to be empty.
     Unnamed,
-    Property {
-        key: String,
-        value_type: ValueType,
-        defaults: Defaults,
-    },
+    Property(String, (ValueType, Defaults)),
 }
 
 /// Reads the header of a file of nodes, whose nodes all get `labels`.
@@ -48,19 +38,15 @@ pub(super) fn nodes(
 ) -> Result<NodeLayout, LayoutError> {
     let roles = roles(header)?;
     is_of_nodes(header, &roles)?;
-    let id = id_columns(&roles, |role| matches!(role, Role::Id { .. }))?;
-    let misplaced = |role: &Role| matches!(role, Role::Start { .. } | Role::End { .. } | Role::Type);
+    let id = id_columns(&roles, |role| matches!(role, Role::Id(..)))?;
+    let misplaced = |role: &Role| matches!(role, Role::Start(..) | Role::End(..) | Role::Type);
     if let Some(index) = roles.iter().position(misplaced) {
         return Err(column_error(
             &header[index],
             "belongs to relationships, but the file holds nodes",
         ));
     }
-    let is_label = |(_, role): &(usize, &Role)| **role == Role::Label;
-    let label_columns = roles.iter().enumerate().filter(is_label).map(|(index, _)| LabelColumn {
-        index,
-        names: Default::default(),
-    });
+    let label_columns = positions(&roles, |role| *role == Role::Label).map(LabelColumn::new);
     if labels.is_empty() && !roles.contains(&Role::Label) && is_gremlin(header) {
         labels.push(neptune::DEFAULT_LABEL.to_owned());
     }
@@ -80,7 +66,7 @@ fn is_of_nodes(header: &StringRecord, roles: &[Role]) -> Result<(), LayoutError>
     }
     let is_typed = header.iter().any(|column| column.contains(':'));
     match roles.first() {
-        Some(Role::Property { key, .. }) if !is_typed && is_value(key) => Err(LayoutError::no_header(header)),
+        Some(Role::Property(key, _)) if !is_typed && is_value(key) => Err(LayoutError::no_header(header)),
         _ => Ok(()),
     }
 }
@@ -105,7 +91,7 @@ pub(super) fn edges(
     array_delimiter: char,
 ) -> Result<EdgeLayout, LayoutError> {
     let roles = roles(header)?;
-    let misplaced = |role: &Role| matches!(role, Role::Id { .. } | Role::Label);
+    let misplaced = |role: &Role| matches!(role, Role::Id(..) | Role::Label);
     if let Some(index) = roles.iter().position(misplaced) {
         return Err(column_error(
             &header[index],
@@ -120,9 +106,12 @@ pub(super) fn edges(
             Ok(end)
         }
     };
-    let start = end(|role| matches!(role, Role::Start { .. }), ":START_ID")?;
-    let end = end(|role| matches!(role, Role::End { .. }), ":END_ID")?;
-    let type_column = only(&roles, ":TYPE", |role| *role == Role::Type)?;
+    let start = end(|role| matches!(role, Role::Start(..)), ":START_ID")?;
+    let end = end(|role| matches!(role, Role::End(..)), ":END_ID")?;
+    let mut type_columns = positions(&roles, |role| *role == Role::Type);
+    let (type_column, None) = (type_columns.next(), type_columns.next()) else {
+        return Err(LayoutError::Twice { role: ":TYPE" });
+    };
     let has_neptune_type = type_column.is_none() && is_gremlin(header);
     let default_type = default_type.or_else(|| has_neptune_type.then(|| neptune::DEFAULT_TYPE.to_owned()));
     if type_column.is_none() && default_type.is_none() {
@@ -145,10 +134,10 @@ pub(super) fn either(
 ) -> Result<Layout, LayoutError> {
     let roles = roles(header)?;
     let has = |wanted: fn(&Role) -> bool| roles.iter().any(wanted);
-    if has(|role| matches!(role, Role::Start { .. } | Role::End { .. })) {
+    if has(|role| matches!(role, Role::Start(..) | Role::End(..))) {
         return edges(header, None, array_delimiter).map(Layout::Edges);
     }
-    match has(|role| matches!(role, Role::Id { .. })) {
+    match has(|role| matches!(role, Role::Id(..))) {
         true => nodes(header, Vec::new(), array_delimiter, id_type).map(Layout::Nodes),
         false => Err(LayoutError::Unclear),
     }
@@ -163,7 +152,7 @@ pub(super) fn has_ids(header: &StringRecord) -> bool {
 
 fn is_id(column: &str) -> bool {
     match role(column) {
-        Ok(role) => matches!(role, Role::Id { .. } | Role::Start { .. } | Role::End { .. }),
+        Ok(role) => matches!(role, Role::Id(..) | Role::Start(..) | Role::End(..)),
         // An id with a wrong option is reported as such.
         Err(_) => column.to_ascii_uppercase().contains(":ID"),
     }
@@ -190,15 +179,15 @@ fn roles(header: &StringRecord) -> Result<Vec<Role>, LayoutError> {
     let columns = translated.as_ref().unwrap_or(header);
     let mut roles = columns.iter().map(role).collect::<Result<Vec<_>, _>>()?;
     // In Neptune's openCypher format, a relationship has an id too. As for a node, it is stored if its column has a name.
-    let is_of_edges = roles.iter().any(|role| matches!(role, Role::Start { .. }));
-    let is_open_cypher = is_of_edges && roles.iter().any(|role| matches!(role, Role::Id { .. }));
+    let is_of_edges = roles.iter().any(|role| matches!(role, Role::Start(..)));
+    let is_open_cypher = is_of_edges && roles.iter().any(|role| matches!(role, Role::Id(..)));
     for role in &mut roles {
         match role {
-            Role::Id { key, value_type, .. } if is_open_cypher => {
+            Role::Id(_, key, value_type) if is_open_cypher => {
                 let column_type = (value_type.take().unwrap_or(ValueType::String), Defaults::default());
-                *role = key.take().map_or(Role::Ignore, |key| property(&key, column_type));
+                *role = key.take().map_or(Role::Ignore, |key| Role::Property(key, column_type));
             }
-            Role::Property { defaults, .. } => defaults.is_neptune = translated.is_some() || is_open_cypher,
+            Role::Property(_, (_, defaults)) => defaults.is_neptune = translated.is_some() || is_open_cypher,
             _ => {}
         }
     }
@@ -208,16 +197,7 @@ fn roles(header: &StringRecord) -> Result<Vec<Role>, LayoutError> {
 /// Returns the property that a column describes, if the column has the form `name:type` and the type is known.
 pub(super) fn typed_property(index: usize, column: &str) -> Option<Column> {
     match role(column).ok()? {
-        Role::Property {
-            key,
-            value_type,
-            defaults,
-        } if key != column.trim() => Some(Column {
-            index,
-            key,
-            value_type,
-            defaults,
-        }),
+        Role::Property(key, column_type) if key != column.trim() => Some(Column::new(index, &key, column_type)),
         _ => None,
     }
 }
@@ -228,22 +208,20 @@ fn role(column: &str) -> Result<Role, LayoutError> {
     let (rest, space) = cut_brackets(rest, '(', ')');
     let (name, kind) = rest.rsplit_once(':').unwrap_or((column, ""));
     let (name, kind, space) = (name.trim(), kind.trim(), space.to_owned());
+    let key = (!name.is_empty()).then(|| name.to_owned());
+    let property = |text: &str| column_type(column, text).map(|own| Role::Property(name.to_owned(), own));
     let role = match kind.to_ascii_uppercase().as_str() {
-        "ID" => Role::Id {
-            space,
-            key: (!name.is_empty()).then(|| name.to_owned()),
-            value_type: id_type(column, options)?,
-        },
-        "START_ID" => Role::Start { space },
-        "END_ID" => Role::End { space },
+        "ID" => Role::Id(space, key, id_type(column, options)?),
+        "START_ID" => Role::Start(space),
+        "END_ID" => Role::End(space),
         "LABEL" => Role::Label,
         "TYPE" => Role::Type,
         "IGNORE" => Role::Ignore,
         "" if name.is_empty() => Role::Unnamed,
         _ if name.is_empty() => return Err(column_error(column, "a property needs a name")),
-        "" => property(name, column_type(column, "string")?),
+        "" => property("string")?,
         // Neptune's openCypher format has this name too.
-        "LOCALDATE" => property(name, column_type(column, "date")?),
+        "LOCALDATE" => property("date")?,
         // The type of an end means nothing: `:START_ID:int`.
         _ if [":START_ID", ":END_ID"]
             .iter()
@@ -259,30 +237,17 @@ fn role(column: &str) -> Result<Role, LayoutError> {
             );
             return Err(column_error(column, &format!("{unknown}; {advice}")));
         }
-        _ => property(name, column_type(column, &format!("{kind}{{{options}}}"))?),
+        _ => property(&format!("{kind}{{{options}}}"))?,
     };
     Ok(role)
 }
 
-fn property(name: &str, (value_type, defaults): (ValueType, Defaults)) -> Role {
-    Role::Property {
-        key: name.to_owned(),
-        value_type,
-        defaults,
-    }
-}
-
 /// Reads a type with its options: `int`, `datetime{timezone:Europe/Paris}`, `point{crs:WGS-84}`.
 pub(super) fn column_type(column: &str, text: &str) -> Result<(ValueType, Defaults), LayoutError> {
+    let mut defaults = Defaults::default();
     if let Some(named) = TaggedType::named(text) {
-        let tagged = Some(named.map_err(|problem| column_error(column, problem))?);
-        return Ok((
-            ValueType::Json,
-            Defaults {
-                tagged,
-                ..Defaults::default()
-            },
-        ));
+        defaults.tagged = Some(named.map_err(|problem| column_error(column, problem))?);
+        return Ok((ValueType::Json, defaults));
     }
     let (name, options) = cut_brackets(text, '{', '}');
     let value_type = name
@@ -293,7 +258,6 @@ pub(super) fn column_type(column: &str, text: &str) -> Result<(ValueType, Defaul
         ValueType::List(element) => element,
         scalar => scalar,
     };
-    let mut defaults = Defaults::default();
     for (option, value) in split_options(options) {
         let is_system = |more| {
             ValueType::Point
@@ -368,74 +332,35 @@ fn shared(
     array_delimiter: char,
     id_type: Option<&ValueType>,
 ) -> Result<Shared, LayoutError> {
-    let column = |(index, role): (usize, &Role)| {
-        let (key, value_type, defaults) = match role.clone() {
-            Role::Property {
-                key,
-                value_type,
-                defaults,
-            } => (key, value_type, defaults),
-            Role::Id { key, value_type, .. } => (
-                key?,
-                value_type.or(id_type.cloned()).unwrap_or(ValueType::String),
-                Defaults::default(),
-            ),
-            Role::Label | Role::Start { .. } | Role::End { .. } | Role::Type | Role::Ignore | Role::Unnamed => {
-                return None;
-            }
-        };
-        Some(Column {
-            index,
-            key,
-            value_type,
-            defaults,
-        })
+    let column = |(index, role): (usize, &Role)| match role {
+        Role::Property(key, column_type) => Some(Column::new(index, key, column_type.clone())),
+        Role::Id(_, key, own_type) => {
+            let value_type = own_type.as_ref().or(id_type).cloned().unwrap_or(ValueType::String);
+            Some(Column::new(index, key.as_ref()?, (value_type, Defaults::default())))
+        }
+        Role::Label | Role::Start(_) | Role::End(_) | Role::Type | Role::Ignore | Role::Unnamed => None,
     };
-    let is_unnamed = |(index, role): (usize, &Role)| (*role == Role::Unnamed).then_some(index);
-    Shared::new(
-        header.len(),
-        roles.iter().enumerate().filter_map(column).collect(),
-        roles.iter().enumerate().filter_map(is_unnamed).collect(),
-        array_delimiter,
-    )
+    let properties = roles.iter().enumerate().filter_map(column).collect();
+    let unnamed = positions(roles, |role| *role == Role::Unnamed).collect();
+    Shared::new(header.len(), properties, unnamed, array_delimiter)
+}
+
+fn positions(roles: &[Role], is_wanted: fn(&Role) -> bool) -> impl Iterator<Item = usize> {
+    (0..roles.len()).filter(move |index| is_wanted(&roles[*index]))
 }
 
 /// The columns of a role, whose texts together are one id.
-fn id_columns(roles: &[Role], wanted: impl Fn(&Role) -> bool) -> Result<End, LayoutError> {
-    let columns: Vec<usize> = (0..roles.len()).filter(|index| wanted(&roles[*index])).collect();
-    let mut spaces = columns.iter().map(|index| space_of(&roles[*index]));
+fn id_columns(roles: &[Role], is_wanted: fn(&Role) -> bool) -> Result<End, LayoutError> {
+    let mut spaces = positions(roles, is_wanted).map(|index| match &roles[index] {
+        Role::Id(space, ..) | Role::Start(space) | Role::End(space) => space.as_str(),
+        Role::Label | Role::Type | Role::Ignore | Role::Unnamed | Role::Property(..) => "",
+    });
     let space = spaces.next().unwrap_or_default();
-    match spaces.all(|other| other == space) {
-        true => Ok(End {
-            columns,
-            space,
-            prefix: String::new(),
-        }),
-        false => Err(LayoutError::Twice {
-            role: "parts of one id, but name different id spaces",
-        }),
+    if spaces.any(|other| other != space) {
+        let role = "parts of one id, but name different id spaces";
+        return Err(LayoutError::Twice { role });
     }
-}
-
-fn space_of(role: &Role) -> String {
-    match role {
-        Role::Id { space, .. } | Role::Start { space } | Role::End { space } => space.clone(),
-        Role::Label | Role::Type | Role::Ignore | Role::Unnamed | Role::Property { .. } => String::new(),
-    }
-}
-
-/// The one column of a role, if there is one; two are a mistake.
-fn only(roles: &[Role], name: &'static str, wanted: impl Fn(&Role) -> bool) -> Result<Option<usize>, LayoutError> {
-    let mut found = roles
-        .iter()
-        .enumerate()
-        .filter(|(_, role)| wanted(role))
-        .map(|(index, _)| index);
-    let first = found.next();
-    match found.next() {
-        Some(_) => Err(LayoutError::Twice { role: name }),
-        None => Ok(first),
-    }
+    Ok(End::new(positions(roles, is_wanted).collect(), space, ""))
 }
 
 fn column_error(column: &str, problem: &str) -> LayoutError {
@@ -451,85 +376,6 @@ mod tests {
 
     fn header(text: &str) -> StringRecord {
         StringRecord::from(text.split(',').collect::<Vec<_>>())
-    }
-
-    fn types(shared: &Shared) -> Vec<String> {
-        let text = |column: &Column| format!("{}:{}:{}", column.index, column.key, column.value_type);
-        shared.properties.iter().map(text).collect()
-    }
-
-    #[test]
-    fn a_header_of_nodes_gives_id_space_labels_and_types() {
-        let layout = nodes(
-            &header("id:ID(Person),name,age:int,langs:string[],:LABEL,x:IGNORE"),
-            vec![],
-            ';',
-            None,
-        )
-        .unwrap();
-        assert_eq!((layout.id, layout.space.as_str()), (vec![0], "Person"));
-        assert_eq!(layout.label_columns[0].index, 4);
-        assert_eq!(
-            types(&layout.shared),
-            ["0:id:string", "1:name:string", "2:age:int", "3:langs:string[]"]
-        );
-        assert_eq!(layout.shared.width, 6);
-    }
-
-    #[test]
-    fn an_id_without_name_is_no_property_and_one_with_id_type_is_typed() {
-        let layout = nodes(&header(":ID,name"), vec![], ';', None).unwrap();
-        assert_eq!(types(&layout.shared), ["1:name:string"]);
-        let layout = nodes(&header("id:ID(P){id-type: long}"), vec![], ';', None).unwrap();
-        assert_eq!(
-            (layout.space.as_str(), types(&layout.shared)),
-            ("P", vec!["0:id:int".to_owned()])
-        );
-    }
-
-    #[test]
-    fn a_header_of_relationships_gives_both_ends() {
-        let layout = edges(&header(":START_ID(A),:END_ID(B),since:date,:TYPE"), None, ';').unwrap();
-        assert_eq!((layout.start.columns[0], layout.start.space.as_str()), (0, "A"));
-        assert_eq!((layout.end.columns[0], layout.end.space.as_str()), (1, "B"));
-        assert_eq!(layout.type_column, Some(3));
-        assert_eq!(types(&layout.shared), ["2:since:date"]);
-    }
-
-    #[test]
-    fn a_header_tells_which_of_the_two_it_is() {
-        assert!(matches!(either(&header(":ID,name"), ';', None), Ok(Layout::Nodes(_))));
-        assert!(matches!(
-            either(&header(":START_ID,:END_ID,:TYPE"), ';', None),
-            Ok(Layout::Edges(_))
-        ));
-        assert_eq!(either(&header("id,name"), ';', None), Err(LayoutError::Unclear));
-    }
-
-    #[test]
-    fn names_of_types_and_roles_may_have_any_case() {
-        let layout = nodes(
-            &header("id:id(P),text:STRING,size:LONG,made:DateTime,:label"),
-            vec![],
-            ';',
-            None,
-        )
-        .unwrap();
-        assert_eq!((layout.id, layout.label_columns[0].index), (vec![0], 4));
-        assert_eq!(
-            types(&layout.shared),
-            ["0:id:string", "1:text:string", "2:size:int", "3:made:datetime"]
-        );
-    }
-
-    #[test]
-    fn columns_without_a_name_are_no_properties() {
-        let layout = nodes(&header("id:ID,name,"), vec![], ';', None).unwrap();
-        assert_eq!((types(&layout.shared).len(), layout.shared.width), (2, 3));
-        assert!(
-            nodes(&header(",name,age"), vec![], ';', None).is_ok(),
-            "as pandas writes an index"
-        );
     }
 
     #[test]

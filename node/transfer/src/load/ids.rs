@@ -39,14 +39,6 @@ pub(super) struct Ids {
     several: BTreeSet<Ordinal>,
 }
 
-/// The node that an id names.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Named {
-    One(u64),
-    None,
-    Several,
-}
-
 impl Index {
     /// Gives the next node its ordinal; `None` if the space has the id already.
     pub(super) fn insert(&mut self, space: &str, id: &str) -> Option<Ordinal> {
@@ -91,7 +83,7 @@ impl Ids {
             match self.index.insert(space, id) {
                 Some(ordinal) => settle(&mut self.entities, ordinal, &[*entity]),
                 // An earlier run of this load has created it.
-                None if self.get(space, id) == Named::One(*entity) => {}
+                None if self.node(space, id, id) == Ok(NodeRef::id(*entity)) => {}
                 None => self.several.extend(self.index.get(space, id)),
             }
         }
@@ -99,29 +91,16 @@ impl Ids {
 
     /// Returns the end of a relationship. An error shows the id as it is `written` in the file.
     pub(super) fn node(&self, space: &str, id: &str, written: &str) -> Result<NodeRef, RowError> {
-        match self.get(space, id) {
-            Named::One(entity) => Ok(NodeRef::id(entity)),
-            Named::None => Err(RowError::UnknownNode {
-                space: space.to_owned(),
-                id: excerpt(written),
-            }),
-            Named::Several => Err(RowError::SeveralNodes {
-                space: space.to_owned(),
-                id: excerpt(written),
-            }),
+        let ordinal = self.index.get(space, id);
+        let has_several = ordinal.is_some_and(|ordinal| self.several.contains(&ordinal));
+        if !has_several && let Some(entity) = ordinal.and_then(|ordinal| self.entities.get(ordinal)) {
+            return Ok(NodeRef::id(*entity));
         }
-    }
-
-    /// The id in the graph of a node that was loaded, or that was there before.
-    pub(super) fn get(&self, space: &str, id: &str) -> Named {
-        let Some(ordinal) = self.index.get(space, id) else {
-            return Named::None;
-        };
-        match self.entities.get(ordinal) {
-            _ if self.several.contains(&ordinal) => Named::Several,
-            Some(entity) => Named::One(*entity),
-            None => Named::None,
+        let (space, id) = (space.to_owned(), excerpt(written));
+        if has_several {
+            return Err(RowError::SeveralNodes { space, id });
         }
+        Err(RowError::UnknownNode { space, id })
     }
 }
 
@@ -170,18 +149,7 @@ mod tests {
     #[test]
     fn texts_that_look_like_one_number_stay_apart() {
         let mut index = Index::default();
-        for id in [
-            "7",
-            "07",
-            "+7",
-            "-7",
-            "-07",
-            "0",
-            "-0",
-            "00",
-            "7.0",
-            "99999999999999999999",
-        ] {
+        for id in "7 07 +7 -7 -07 0 -0 00 7.0 99999999999999999999".split(' ') {
             assert!(index.insert("", id).is_some(), "{id}");
         }
     }
@@ -195,7 +163,8 @@ mod tests {
         };
         let mut ids = Ids::default();
         ids.add(&[known("7", 70), known("8", 80), known("7", 71), known("8", 80)]);
-        assert_eq!((ids.get("s", "7"), ids.get("s", "8")), (Named::Several, Named::One(80)));
+        assert!(matches!(ids.node("s", "7", ""), Err(RowError::SeveralNodes { .. })));
+        assert_eq!(ids.node("s", "8", ""), Ok(NodeRef::id(80)));
     }
 
     #[test]
@@ -206,11 +175,8 @@ mod tests {
         }
         settle(&mut ids.entities, 2, &[30]);
         settle(&mut ids.entities, 0, &[10, 20]);
-        assert_eq!(
-            ["a", "b", "c"].map(|id| ids.get("s", id)),
-            [Named::One(10), Named::One(20), Named::One(30)]
-        );
-        assert_eq!(ids.get("s", "d"), Named::None);
-        assert_eq!(ids.get("t", "a"), Named::None);
+        let found = ["a", "b", "c"].map(|id| ids.node("s", id, id));
+        assert_eq!(found, [10, 20, 30].map(|entity| Ok(NodeRef::id(entity))));
+        assert!(ids.node("s", "d", "").is_err() && ids.node("t", "a", "").is_err());
     }
 }

@@ -41,7 +41,8 @@ const SENT_AFTER_ONE_SYNC: u64 = 16;
 pub enum JournalError {
     #[error(transparent)]
     File(#[from] FileError),
-    #[error("{} is the progress file of another load: {changed}", path.display())]
+    #[error("{} is the progress file of another load: {changed}, or choose another file with --progress to start \
+         over", path.display())]
     Changed { path: PathBuf, changed: Changed },
     #[error(
         "{} is the progress file of a load into cluster {theirs}, but this is cluster {ours}: choose another file \

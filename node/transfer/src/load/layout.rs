@@ -1,7 +1,7 @@
 //! What the columns of one file are, and from it: a row of text to an operation. Pure.
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use csv::StringRecord;
 use kotoba_proto::v1::{CreateEdge, CreateNode, NodeRef};
@@ -35,7 +35,7 @@ pub(super) struct NodeLayout {
 pub(super) struct LabelColumn {
     pub index: usize,
     /// What the field's text becomes; a text that is not named here is the label itself.
-    pub names: std::collections::BTreeMap<String, String>,
+    pub names: BTreeMap<String, String>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -114,12 +114,28 @@ impl Layout {
     pub(super) fn id_columns(&self) -> Vec<usize> {
         match self {
             Layout::Nodes(layout) => layout.id.clone(),
-            Layout::Edges(layout) => [layout.start.columns.as_slice(), &layout.end.columns].concat(),
+            Layout::Edges(layout) => layout.id_columns(),
+        }
+    }
+}
+
+impl Column {
+    pub(super) fn new(index: usize, key: &str, (value_type, defaults): (ValueType, Defaults)) -> Self {
+        Column {
+            index,
+            key: key.to_owned(),
+            value_type,
+            defaults,
         }
     }
 }
 
 impl LabelColumn {
+    pub(super) fn new(index: usize) -> Self {
+        let names = BTreeMap::new();
+        LabelColumn { index, names }
+    }
+
     /// Returns the labels of a field that has another form than `A;B`: `:A:B` as APOC writes it, or a list in brackets.
     pub(super) fn in_other_form(&self, field: &str, separator: char) -> Option<Vec<String>> {
         if self.names.contains_key(field) {
@@ -179,6 +195,10 @@ impl EdgeLayout {
         })
     }
 
+    pub(super) fn id_columns(&self) -> Vec<usize> {
+        [self.start.columns.as_slice(), &self.end.columns].concat()
+    }
+
     pub(super) fn joins_nodes(&self, record: &StringRecord, ids: &Ids) -> bool {
         self.start.node(record, ids).is_ok() && self.end.node(record, ids).is_ok()
     }
@@ -195,6 +215,11 @@ impl EdgeLayout {
 }
 
 impl End {
+    pub(super) fn new(columns: Vec<usize>, space: &str, prefix: &str) -> Self {
+        let (space, prefix) = (space.to_owned(), prefix.to_owned());
+        End { columns, space, prefix }
+    }
+
     pub(super) fn id(&self, record: &StringRecord) -> Option<String> {
         let id = external_id(record, &self.columns).ok()?;
         Some(id.strip_prefix(&self.prefix).unwrap_or(&id).to_owned())
@@ -238,28 +263,20 @@ impl Shared {
                 RowError::ShortRow { found, expected }
             });
         }
-        if let Some(index) = self
-            .unnamed
-            .iter()
-            .find(|index| record.get(**index).is_some_and(|text| !text.is_empty()))
-        {
+        let has_text = |index: &&usize| record.get(**index).is_some_and(|text| !text.is_empty());
+        if let Some(index) = self.unnamed.iter().find(has_text) {
             return Err(RowError::Unnamed {
                 column: index + 1,
                 text: record[*index].chars().take(24).collect(),
             });
         }
         let mut properties = Properties::new();
-        for column in self
-            .properties
-            .iter()
-            .filter(|column| !notation.is_missing(&record[column.index]))
-        {
-            let value = notation.read(
-                &column.value_type,
-                &column.defaults,
-                &record[column.index],
-                self.array_delimiter,
-            );
+        for column in &self.properties {
+            let text = &record[column.index];
+            if notation.is_missing(text) {
+                continue;
+            }
+            let value = notation.read(&column.value_type, &column.defaults, text, self.array_delimiter);
             let column = column.key.clone();
             match value {
                 Ok(value) => properties.insert(column, value),
@@ -270,6 +287,11 @@ impl Shared {
     }
 }
 
+/// Returns the labels of an argument such as `Person:Writer`.
+pub(super) fn split_labels(labels: &str) -> Vec<String> {
+    labels.split(':').map(str::to_owned).collect()
+}
+
 fn external_id<'a>(record: &'a StringRecord, columns: &[usize]) -> Result<Cow<'a, str>, RowError> {
     let field = |index: &usize| record.get(*index).unwrap_or_default();
     let id = match columns {
@@ -277,152 +299,4 @@ fn external_id<'a>(record: &'a StringRecord, columns: &[usize]) -> Result<Cow<'a
         several => several.iter().map(field).collect(),
     };
     if id.is_empty() { Err(RowError::EmptyId) } else { Ok(id) }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn column(index: usize, key: &str, value_type: ValueType) -> Column {
-        Column {
-            index,
-            key: key.into(),
-            value_type,
-            defaults: Defaults::default(),
-        }
-    }
-
-    fn people() -> NodeLayout {
-        NodeLayout {
-            id: vec![0],
-            space: "Person".into(),
-            labels: vec!["Person".into()],
-            label_columns: vec![LabelColumn {
-                index: 2,
-                names: [("w".to_owned(), "Writer".to_owned())].into(),
-            }],
-            shared: Shared::new(3, vec![column(1, "born", ValueType::Integer)], vec![], ';').unwrap(),
-        }
-    }
-
-    fn knows() -> EdgeLayout {
-        let end = |index| End {
-            columns: vec![index],
-            prefix: String::new(),
-            space: "Person".into(),
-        };
-        EdgeLayout {
-            start: end(0),
-            end: end(1),
-            type_column: Some(2),
-            default_type: Some("KNOWS".into()),
-            shared: Shared::new(3, vec![], vec![], ';').unwrap(),
-        }
-    }
-
-    fn record(fields: &[&str]) -> StringRecord {
-        StringRecord::from(fields.to_vec())
-    }
-
-    fn known_ids() -> Ids {
-        let mut ids = Ids::default();
-        ids.index.insert("Person", "a");
-        ids.index.insert("Person", "b");
-        ids.entities = vec![70, 80];
-        ids
-    }
-
-    #[test]
-    fn a_row_becomes_a_node_with_typed_properties() {
-        let record = record(&["a", "1815", "w;Person;Mathematician"]);
-        let row = people().row(&record, &Notation::default()).unwrap();
-        assert_eq!(row.id.as_deref(), Some("a"));
-        assert_eq!(row.operation.labels, ["Person", "Writer", "Mathematician"]);
-        assert_eq!(row.operation.properties["born"], 1815.into());
-    }
-
-    #[test]
-    fn an_empty_field_is_no_property() {
-        let record = record(&["a", "", ""]);
-        let row = people().row(&record, &Notation::default()).unwrap();
-        assert!(row.operation.properties.is_empty());
-        assert_eq!(row.operation.labels, ["Person"]);
-    }
-
-    #[test]
-    fn rows_that_do_not_fit_say_why() {
-        let problem = |fields: &[&str]| {
-            people()
-                .row(&record(fields), &Notation::default())
-                .map(|_| ())
-                .unwrap_err()
-                .to_string()
-        };
-        assert_eq!(
-            problem(&["a"]),
-            "1 fields where the header has 3 (--fill-short-rows reads the omitted fields as missing values)"
-        );
-        assert_eq!(problem(&["", "1", ""]), "the id is empty");
-        assert_eq!(
-            problem(&["a", "x", ""]),
-            r#"column "born": "x" is not a 64-bit integer"#
-        );
-    }
-
-    #[test]
-    fn blanks_around_typed_values_and_delimiters_at_the_end_change_nothing() {
-        let record = record(&["a", " 1815 ", "", "", ""]);
-        assert_eq!(
-            people()
-                .row(&record, &Notation::default())
-                .unwrap()
-                .operation
-                .properties["born"],
-            1815.into()
-        );
-        let parse = |list, text, separator| Notation::default().read(list, &Defaults::default(), text, separator);
-        let numbers = ValueType::List(Box::new(ValueType::Integer));
-        assert_eq!(parse(&numbers, "1; 2 ", ';'), Ok(vec![1, 2].into()));
-        let texts = ValueType::List(Box::new(ValueType::String));
-        assert_eq!(parse(&texts, "a; b", ';'), Ok(vec!["a", " b"].into()));
-    }
-
-    #[test]
-    fn a_row_becomes_an_edge_between_loaded_nodes() {
-        let edge = knows()
-            .row(&record(&["a", "b", ""]), &Notation::default(), &known_ids())
-            .unwrap();
-        assert_eq!(
-            (edge.source, edge.target),
-            (Some(NodeRef::id(70)), Some(NodeRef::id(80)))
-        );
-        assert_eq!(edge.r#type, "KNOWS");
-        let edge = knows()
-            .row(&record(&["a", "b", "LIKES"]), &Notation::default(), &known_ids())
-            .unwrap();
-        assert_eq!(edge.r#type, "LIKES");
-    }
-
-    #[test]
-    fn an_edge_to_a_node_that_was_not_loaded_names_it() {
-        let error = knows()
-            .row(&record(&["a", "c", ""]), &Notation::default(), &known_ids())
-            .unwrap_err();
-        assert_eq!(
-            error.to_string(),
-            r#"no node has id "c" in id space "Person" (--existing finds the nodes of earlier loads, and --create-missing-nodes creates it)"#
-        );
-    }
-
-    #[test]
-    fn an_edge_needs_a_type_from_somewhere() {
-        let layout = EdgeLayout {
-            default_type: None,
-            ..knows()
-        };
-        let error = layout
-            .row(&record(&["a", "b", ""]), &Notation::default(), &known_ids())
-            .unwrap_err();
-        assert_eq!(error, RowError::EmptyType);
-    }
 }

@@ -103,20 +103,14 @@ enum ColumnName {
 
 impl NodeFile {
     pub(super) fn layout(&self, header: &StringRecord, array_delimiter: char) -> Result<NodeLayout, LayoutError> {
-        let label_column = match &self.label_column {
-            Some(name) => Some(LabelColumn {
-                index: position(header, name)?,
-                names: self.label_names.clone(),
-            }),
-            None => None,
-        };
+        let find = |name: &Option<String>| name.as_ref().map(|name| position(header, name)).transpose();
+        let label_column = find(&self.label_column)?.map(|index| LabelColumn {
+            index,
+            names: self.label_names.clone(),
+        });
         let default_space = || self.labels.first().cloned().unwrap_or_default();
         Ok(NodeLayout {
-            id: self
-                .id
-                .iter()
-                .map(|name| position(header, name))
-                .collect::<Result<_, _>>()?,
+            id: Vec::from_iter(find(&self.id)?),
             space: self.id_space.clone().unwrap_or_else(default_space),
             labels: self.labels.clone(),
             label_columns: label_column.into_iter().collect(),
@@ -148,26 +142,14 @@ impl EdgeFile {
             });
         }
         let [first, second] = neptune_ends.unwrap_or([1, 2]);
-        let start = end(
-            header,
-            self.start_column.as_ref(),
-            first,
-            &self.start,
-            &self.start_prefix,
-        )?;
-        let end = end(header, self.end_column.as_ref(), second, &self.end, &self.end_prefix)?;
+        let start = end_position(header, self.start_column.as_ref().unwrap_or(&ColumnName::Number(first)))?;
+        let end = end_position(header, self.end_column.as_ref().unwrap_or(&ColumnName::Number(second)))?;
         let type_column = self.type_column.as_deref().map(|name| position(header, name));
         let type_column = type_column.transpose()?;
-        let taken: Vec<usize> = start
-            .columns
-            .iter()
-            .chain(&end.columns)
-            .copied()
-            .chain(type_column)
-            .collect();
+        let taken = Vec::from_iter([start, end].into_iter().chain(type_column));
         Ok(EdgeLayout {
-            start,
-            end,
+            start: End::new(vec![start], &self.start, &self.start_prefix),
+            end: End::new(vec![end], &self.end, &self.end_prefix),
             type_column,
             default_type: self.r#type.clone(),
             shared: shared(header, &taken, &self.columns, array_delimiter)?,
@@ -180,28 +162,12 @@ fn begins_with_another_column(header: &StringRecord) -> bool {
     header.len() > 2 && (ends::names_the_relationship(&header[0]) || ends::named_pairs(header).contains(&[1, 2]))
 }
 
-fn end(
-    header: &StringRecord,
-    named: Option<&ColumnName>,
-    default: usize,
-    space: &str,
-    prefix: &str,
-) -> Result<End, LayoutError> {
-    let index = match named {
-        Some(ColumnName::Name(name)) => position(header, name)?,
-        Some(ColumnName::Number(number)) => at(header, *number)?,
-        None => at(header, default)?,
-    };
-    Ok(End {
-        columns: vec![index],
-        space: space.to_owned(),
-        prefix: prefix.to_owned(),
-    })
-}
-
-fn at(header: &StringRecord, number: usize) -> Result<usize, LayoutError> {
-    let index = number.checked_sub(1).filter(|index| *index < header.len());
-    index.ok_or_else(|| no_column(header, &format!("number {number}")))
+fn end_position(header: &StringRecord, column: &ColumnName) -> Result<usize, LayoutError> {
+    match column {
+        ColumnName::Name(name) => position(header, name),
+        ColumnName::Number(number) if (1..=header.len()).contains(number) => Ok(number - 1),
+        ColumnName::Number(number) => Err(LayoutError::no_column(header, &format!("number {number}"))),
+    }
 }
 
 /// Makes properties of all columns but the `taken` ones. A type for a column that is not there is a mistake.
@@ -236,13 +202,7 @@ fn shared(
             properties.push(typed.clone());
             continue;
         }
-        let (value_type, defaults) = column_type(key, name)?;
-        properties.push(Column {
-            index,
-            key: key.to_owned(),
-            value_type,
-            defaults,
-        });
+        properties.push(Column::new(index, key, column_type(key, name)?));
     }
     Shared::new(header.len(), properties, unnamed, array_delimiter)
 }
@@ -253,112 +213,5 @@ fn position(header: &StringRecord, name: &str) -> Result<usize, LayoutError> {
     let whole = header.iter().position(|column| column == name);
     whole
         .or_else(|| (0..header.len()).find(has_key))
-        .ok_or_else(|| no_column(header, name))
-}
-
-fn no_column(header: &StringRecord, name: &str) -> LayoutError {
-    LayoutError::NoColumn {
-        column: name.to_owned(),
-        present: header.iter().collect::<Vec<_>>().join(", "),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn mapping(text: &str) -> Mapping {
-        toml::from_str(text).unwrap()
-    }
-
-    fn header(text: &str) -> StringRecord {
-        StringRecord::from(text.split('|').collect::<Vec<_>>())
-    }
-
-    #[test]
-    fn a_mapping_gives_a_plain_file_its_meaning() {
-        let mapping = mapping(
-            r#"
-            [[nodes]]
-            file = "p.csv"
-            labels = ["Place"]
-            id = "id"
-            label_column = "type"
-            label_names = { city = "City" }
-            columns = { id = "int", url = "ignore" }
-            "#,
-        );
-        let layout = mapping.nodes[0].layout(&header("id|name|url|type"), ';').unwrap();
-        assert_eq!((layout.id, layout.space.as_str()), (vec![0], "Place"));
-        assert_eq!(layout.label_columns[0].index, 3);
-        let keys: Vec<_> = layout
-            .shared
-            .properties
-            .iter()
-            .map(|column| column.key.as_str())
-            .collect();
-        assert_eq!(keys, ["id", "name", "type"]);
-    }
-
-    #[test]
-    fn the_ends_of_a_relationship_are_its_first_two_columns_unless_said() {
-        let mapping = mapping(
-            r#"
-            [[relationships]]
-            file = "a.csv"
-            type = "KNOWS"
-            start = "Person"
-            end = "Person"
-
-            [[relationships]]
-            file = "b.csv"
-            type = "KNOWS"
-            start = "Person"
-            end = "Person"
-            start_column = 3
-            end_column = 4
-            "#,
-        );
-        let layout = mapping.relationships[0]
-            .layout(&header("Person.id|Person.id|since"), ';')
-            .unwrap();
-        assert_eq!((layout.start.columns[0], layout.end.columns[0]), (0, 1));
-        assert_eq!(layout.shared.properties[0].key, "since");
-        let error = mapping.relationships[1].layout(&header("a|b|c"), ';').unwrap_err();
-        assert!(error.to_string().contains("number 4"), "{error}");
-    }
-
-    #[test]
-    fn the_ends_may_be_named_and_have_to_be_where_the_first_column_is_neither() {
-        let file = "[[relationships]]\nfile = \"a.csv\"\ntype = \"K\"\nstart = \"A\"\nend = \"A\"\n";
-        let unclear = mapping(file).relationships[0].layout(&header("edge_id|a|b"), ';');
-        assert!(matches!(unclear, Err(LayoutError::EndsUnclear { .. })));
-        let named = mapping(&format!("{file}start_column = \"a\"\nend_column = 3\n"));
-        let layout = named.relationships[0].layout(&header("edge_id|a|b"), ';').unwrap();
-        assert_eq!((layout.start.columns[0], layout.end.columns[0]), (1, 2));
-        assert_eq!(layout.shared.properties[0].key, "edge_id");
-    }
-
-    #[test]
-    fn a_column_may_hold_the_type() {
-        let mapping =
-            mapping("[[relationships]]\nfile = \"a.csv\"\ntype_column = \"kind\"\nstart = \"A\"\nend = \"A\"");
-        let layout = mapping.relationships[0].layout(&header("a|b|kind"), ';').unwrap();
-        assert_eq!((layout.type_column, layout.shared.properties.len()), (Some(2), 0));
-    }
-
-    #[test]
-    fn a_column_that_is_not_there_is_named_with_those_that_are() {
-        let mapping = mapping("[[nodes]]\nfile = \"p.csv\"\nid = \"id\"\ncolumns = { nmae = \"int\" }");
-        let error = mapping.nodes[0].layout(&header("id|name"), ';').unwrap_err();
-        assert_eq!(
-            error.to_string(),
-            r#"there is no column "nmae"; the columns are id, name"#
-        );
-    }
-
-    #[test]
-    fn a_key_that_is_not_known_is_refused() {
-        assert!(toml::from_str::<Mapping>("[[nodes]]\nfile = \"p.csv\"\nlable = \"x\"").is_err());
-    }
+        .ok_or_else(|| LayoutError::no_column(header, name))
 }

@@ -11,11 +11,11 @@ use kotoba_proto::value::ValueType;
 use super::error::{LayoutError, LoadError, RowError, excerpt};
 use super::field::is_usual_null;
 use super::guess::ends;
-use super::header;
 use super::ids::{self, Index};
-use super::layout::{EdgeLayout, End};
+use super::layout::{Column, EdgeLayout, End, NodeLayout, split_labels};
 use super::plan::{Plan, Source};
 use super::table::Table;
+use super::{LoadArgs, header};
 
 pub(super) const DEFAULT_LABEL: &str = "Node";
 const DEFAULT_KEY: &str = "id";
@@ -28,8 +28,6 @@ pub(super) struct MissingNodes {
     pub sources: Vec<Source<EdgeLayout>>,
     /// This has an entry for each id space of those ends.
     pub templates: BTreeMap<String, Template>,
-    /// What a person should know about the types of the ids.
-    pub notes: Vec<String>,
 }
 
 /// How the missing nodes of one id space are created.
@@ -40,69 +38,61 @@ pub(super) struct Template {
     pub value_type: ValueType,
 }
 
-impl MissingNodes {
-    /// The nodes are like those of the first table of their id space, if there is one.
-    pub(super) fn of(
-        plan: &Plan,
-        sources: Vec<Source<EdgeLayout>>,
-        label: Option<&str>,
-        id_type: Option<&ValueType>,
-    ) -> Result<Self, LoadError> {
-        let (mut templates, mut notes) = (BTreeMap::new(), Vec::new());
-        for end in sources
-            .iter()
-            .flat_map(|source| [&source.layout.start, &source.layout.end])
-        {
-            let space = end.space.as_str();
-            if templates.contains_key(space) {
-                continue;
-            }
-            let mut tables = plan
-                .nodes
-                .iter()
-                .filter(|nodes| nodes.layout.space == space && !nodes.layout.id.is_empty());
-            let (model, has_one_table) = (tables.next(), tables.all(|nodes| !nodes.table.is_first));
-            let labels = match (label, model) {
-                (Some(label), _) => label.split(':').map(str::to_owned).collect(),
-                (None, Some(model)) if has_one_table && !model.layout.labels.is_empty() => model.layout.labels.clone(),
-                (None, _) if space.is_empty() => vec![DEFAULT_LABEL.to_owned()],
-                (None, _) => space.split(':').map(str::to_owned).collect(),
-            };
-            let id_column = model.and_then(|Source { table, layout }| {
-                let column = layout
-                    .shared
-                    .properties
-                    .iter()
-                    .find(|column| layout.id == [column.index])?;
-                Some((table, column))
-            });
-            let value_type = match (id_column, id_type) {
-                (Some((table, column)), _)
-                    if column.value_type == ValueType::String && has_integers(plan, table, column.index)? =>
-                {
-                    ValueType::Integer
-                }
-                (Some((_, column)), _) => column.value_type.clone(),
-                (None, Some(id_type)) => id_type.clone(),
-                (None, None) => type_of_ids(&sources, space, &mut notes)?,
-            };
-            let template = Template {
-                labels,
-                key: id_column.map_or(DEFAULT_KEY, |(_, column)| &column.key).to_owned(),
-                value_type,
-            };
-            templates.insert(space.to_owned(), template);
-        }
-        Ok(MissingNodes {
-            sources,
-            templates,
-            notes,
-        })
+/// Makes a plan create the missing ends of its edge lists, or of all its tables with `--create-missing-nodes`.
+pub(super) fn add(plan: &mut Plan, arguments: &LoadArgs) -> Result<(), LoadError> {
+    let creates_ends = |edges: &&Source<EdgeLayout>| arguments.create_missing_nodes || edges.table.is_edge_list;
+    let sources = Vec::from_iter(plan.edges.iter().filter(creates_ends).cloned());
+    if arguments.node_label.is_none() && arguments.mapping.is_none() {
+        refuse_two_kinds(&sources)?;
     }
+    let mut templates = BTreeMap::new();
+    for Source { layout, .. } in &sources {
+        for space in [&layout.start.space, &layout.end.space] {
+            if !templates.contains_key(space) {
+                templates.insert(space.clone(), template(plan, &sources, space, arguments)?);
+            }
+        }
+    }
+    plan.missing_nodes = MissingNodes { sources, templates };
+    Ok(())
+}
+
+/// The missing nodes are like those of the first table of their id space, if there is one.
+fn template(
+    plan: &mut Plan,
+    sources: &[Source<EdgeLayout>],
+    space: &str,
+    arguments: &LoadArgs,
+) -> Result<Template, LoadError> {
+    let is_of_space = |nodes: &&Source<NodeLayout>| nodes.layout.space == space && !nodes.layout.id.is_empty();
+    let mut tables = plan.nodes.iter().filter(is_of_space);
+    let (model, has_one_table) = (tables.next(), tables.all(|nodes| !nodes.table.is_first));
+    let labels = match (&arguments.node_label, model) {
+        (Some(label), _) => split_labels(label),
+        (None, Some(model)) if has_one_table && !model.layout.labels.is_empty() => model.layout.labels.clone(),
+        (None, _) if space.is_empty() => split_labels(DEFAULT_LABEL),
+        (None, _) => split_labels(space),
+    };
+    let id_column = model.and_then(|Source { table, layout }| {
+        let mut columns = layout.shared.properties.iter();
+        Some((table, columns.find(|column| layout.id == [column.index])?))
+    });
+    let key = id_column.map_or(DEFAULT_KEY, |(_, column)| &column.key).to_owned();
+    let value_type = match (id_column, &arguments.dialect.id_type) {
+        (Some((table, column)), _) if has_integers(plan, table, column)? => ValueType::Integer,
+        (Some((_, column)), _) => column.value_type.clone(),
+        (None, Some(id_type)) => id_type.clone(),
+        (None, None) => type_of_ids(sources, space, &mut plan.notes)?,
+    };
+    Ok(Template {
+        labels,
+        key,
+        value_type,
+    })
 }
 
 /// Fails if the names of the ends suggest two kinds of nodes, and one id would make a single node of both.
-pub(super) fn refuse_two_kinds(sources: &[Source<EdgeLayout>]) -> Result<(), LoadError> {
+fn refuse_two_kinds(sources: &[Source<EdgeLayout>]) -> Result<(), LoadError> {
     let mut seen = Index::default();
     for Source { table, layout } in sources {
         let columns = [layout.start.columns[0], layout.end.columns[0]];
@@ -147,10 +137,10 @@ impl Template {
     }
 }
 
-/// Returns whether a table of nodes stores integers in a column. Its first part may have no rows.
-fn has_integers(plan: &Plan, first: &Table, column: usize) -> Result<bool, LoadError> {
+/// Returns whether a table of nodes stores integers in a column without a declared type. Its first part may have no rows.
+fn has_integers(plan: &Plan, first: &Table, column: &Column) -> Result<bool, LoadError> {
     for Source { table, .. } in plan.nodes.iter().filter(|nodes| nodes.table.header == first.header) {
-        if table.has_integers(column)? {
+        if column.value_type == ValueType::String && table.has_integers(column.index)? {
             return Ok(true);
         }
     }

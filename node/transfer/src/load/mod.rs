@@ -6,6 +6,7 @@
 
 mod apoc_csv;
 mod batch;
+mod cells;
 mod dialect;
 mod document;
 mod doubt;
@@ -67,9 +68,8 @@ use journal::Journal;
 use kotoba_proto::KotobaCluster;
 use kotoba_proto::cluster::MAX_OPERATIONS;
 use kotoba_proto::v1::GetNodes;
-use missing_nodes::MissingNodes;
 use pipeline::Pipeline;
-use plan::{Arguments, Plan};
+use plan::Plan;
 use progress::Progress;
 use reader::BadRows;
 use sink::{DryRun, Sink};
@@ -86,7 +86,7 @@ fn pattern<R: FromStr<Err = regex::Error>>(text: &str) -> R {
 }
 
 /// Load nodes and relationships from edge lists, from CSV, Parquet, JSON or GraphML files, or from APOC's exports
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Default, Args)]
 #[command(after_help = "\
 The roles and types of plain columns, such as id,name and source,target,weight, are guessed; --preview shows them.
 A file with a neo4j-admin header describes its own columns:
@@ -317,40 +317,11 @@ impl LoadArgs {
     fn plan(&self) -> Result<Plan, CliError> {
         let mut plan = match &self.mapping {
             Some(mapping) => Plan::of_mapping(mapping, self.dir.as_deref(), &self.dialect)?,
-            None => Plan::of_arguments(&Arguments {
-                nodes: &self.nodes,
-                relationships: &self.relationships,
-                edge_lists: &self.edge_list,
-                dir: self.dir.as_deref(),
-                dialect: &self.dialect,
-                roles: &self.roles,
-                node_label: self.node_label.as_deref(),
-            })?,
+            None => Plan::of_arguments(self)?,
         };
-        let sources = if self.create_missing_nodes {
-            &plan.edges
-        } else {
-            &plan.edge_lists
-        };
-        let (label, id_type) = (self.node_label.as_deref(), self.dialect.id_type.as_ref());
-        if label.is_none() && self.mapping.is_none() {
-            missing_nodes::refuse_two_kinds(sources)?;
-        }
-        plan.missing_nodes = MissingNodes::of(&plan, sources.clone(), label, id_type)?;
-        plan.notes.append(&mut plan.missing_nodes.notes);
+        missing_nodes::add(&mut plan, self)?;
         if let Some(problem) = self.option_without_effect(&plan) {
             return Err(CliError::Usage(problem.into()));
-        }
-        if self.dialect.id_property.is_some() && !plan.has_graphml() {
-            return Err(CliError::Usage(
-                "--id-property applies only to GraphML: in a table, name the id column, as in id:ID".into(),
-            ));
-        }
-        if self.dialect.id_property == Some(IdProperty::None) && self.dialect.id_type.is_some() && plan.nodes.is_empty()
-        {
-            return Err(CliError::Usage(
-                "--id-type has no effect with --id-property none: leave one out".into(),
-            ));
         }
         plan.notes.iter().for_each(note);
         match plan.is_empty() {
@@ -366,6 +337,7 @@ impl LoadArgs {
     /// Returns the message about an option that applies to none of the files.
     fn option_without_effect(&self, plan: &Plan) -> Option<&'static str> {
         let creates_nodes = !plan.missing_nodes.sources.is_empty();
+        let id_property = self.dialect.id_property.as_ref();
         let has_text_option =
             self.dialect.backslash_escapes || self.dialect.trim_strings || self.dialect.fill_short_rows;
         if self.create_missing_nodes && (!creates_nodes || !plan.edge_documents.is_empty()) {
@@ -385,6 +357,10 @@ impl LoadArgs {
             Some("--flatten applies only to Parquet and to tables of JSON")
         } else if has_text_option && plan.tables().all(table::Table::has_typed_values) {
             Some("--backslash-escapes, --trim-strings and --fill-short-rows apply only to CSV files")
+        } else if id_property.is_some() && !plan.has_graphml() {
+            Some("--id-property applies only to GraphML: in a table, name the id column, as in id:ID")
+        } else if id_property == Some(&IdProperty::None) && self.dialect.id_type.is_some() && plan.nodes.is_empty() {
+            Some("--id-type has no effect with --id-property none: leave one out")
         } else {
             None
         }
@@ -414,10 +390,4 @@ impl LoadArgs {
 }
 
 #[cfg(test)]
-mod formats_tests;
-#[cfg(test)]
-mod forms_tests;
-#[cfg(test)]
 mod tests;
-#[cfg(test)]
-mod writers_tests;

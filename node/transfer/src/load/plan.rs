@@ -1,11 +1,10 @@
 //! Which files a load reads, in which order, and what each holds. All headers are read before anything is sent.
 
 mod arguments;
-mod draft;
 mod node_link;
 mod plain;
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use encoding_rs::Encoding;
 use kotoba_proto::value::ValueType;
@@ -16,15 +15,14 @@ use super::dialect::{Dialect, Spaces};
 use super::document::{Document, Syntax, graphml};
 use super::error::{LayoutError, LoadError};
 use super::file_kind::{FileKind, recognise};
-use super::guess::{self, roles::Roles};
 use super::input::Input;
-use super::layout::{EdgeLayout, Layout, NodeLayout};
+use super::layout::{EdgeLayout, Layout, NodeLayout, split_labels};
 use super::mapping::Mapping;
 use super::missing_nodes::MissingNodes;
 use super::read_back::{AUTOMATION_FILE, SCHEMA_FILE};
 use super::rows::RowFilter;
 use super::table::{Header, Table};
-use super::{apoc_csv, edge_list, files, header, survey};
+use super::{LoadArgs, apoc_csv, edge_list, files, guess, header, survey};
 
 const KEEPS_TYPES: &str = "`kotoba migrate` keeps all types of a running Neo4j";
 
@@ -37,7 +35,7 @@ enum TypeGuess {
     All,
 }
 
-impl Arguments<'_> {
+impl LoadArgs {
     fn type_guess(&self, is_plain: bool) -> TypeGuess {
         match self.dialect.id_type {
             _ if !is_plain && !self.roles.guess_types => TypeGuess::None,
@@ -54,28 +52,13 @@ pub(super) struct Source<L> {
     pub layout: L,
 }
 
-/// The files and the options of a command line without a mapping.
-pub(super) struct Arguments<'a> {
-    pub nodes: &'a [String],
-    pub relationships: &'a [String],
-    pub edge_lists: &'a [String],
-    pub dir: Option<&'a Path>,
-    pub dialect: &'a Dialect,
-    pub roles: &'a Roles,
-    pub node_label: Option<&'a str>,
-}
-
 /// The files of one load: nodes before relationships.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Plan {
     pub nodes: Vec<Source<NodeLayout>>,
     pub edges: Vec<Source<EdgeLayout>>,
-    /// Those of `edges` that were named as edge lists.
-    pub edge_lists: Vec<Source<EdgeLayout>>,
     pub missing_nodes: MissingNodes,
     pub used: plain::Used,
-    /// The first table whose ends are a mere guess. Such a plan is refused, and serves only to draft a mapping.
-    pub unclear: Option<(PathBuf, LayoutError)>,
     /// A document with both kinds of entity is in both lists.
     pub node_documents: Vec<Document>,
     pub edge_documents: Vec<Document>,
@@ -84,34 +67,14 @@ pub(super) struct Plan {
 }
 
 impl Plan {
-    /// Files whose headers say what they hold: those named, and `dir`, which is a folder of tables or one file.
-    pub(super) fn of_headers(
-        nodes: &[String],
-        relationships: &[String],
-        dir: Option<&Path>,
-        dialect: &Dialect,
-    ) -> Result<Self, LoadError> {
-        Self::of_arguments(&Arguments {
-            nodes,
-            relationships,
-            edge_lists: &[],
-            dir,
-            dialect,
-            roles: &Roles::default(),
-            node_label: None,
-        })
-    }
-
     /// Plans the files of a command line without a mapping.
-    pub(super) fn of_arguments(arguments: &Arguments) -> Result<Self, LoadError> {
-        let Arguments { dialect, roles, .. } = arguments;
+    pub(super) fn of_arguments(arguments: &LoadArgs) -> Result<Self, LoadError> {
+        let LoadArgs { dialect, roles, .. } = arguments;
         let mut plan = Plan::default();
         let (mut nodes, mut edges, mut graphs) = (Vec::new(), Vec::new(), Vec::new());
-        for argument in arguments.nodes {
+        for argument in &arguments.nodes {
             let (name, labels) = split_argument(argument);
-            let labels: Vec<String> = labels
-                .map(|labels| labels.split(':').map(str::to_owned).collect())
-                .unwrap_or_default();
+            let labels = labels.map(split_labels).unwrap_or_default();
             let inputs = plan.named_inputs(name)?;
             if let Some(graph) = NodeLink::entry(&mut graphs, &inputs, dialect)? {
                 graph.labels.extend(labels);
@@ -119,31 +82,29 @@ impl Plan {
                 nodes.push((name, Table::of(inputs, None, dialect)?, labels));
             }
         }
-        for argument in arguments.relationships {
+        for argument in &arguments.relationships {
             let (name, edge_type) = split_argument(argument);
             let edge_type = edge_type.map(str::to_owned);
             let inputs = plan.named_inputs(name)?;
             if let Some(graph) = NodeLink::entry(&mut graphs, &inputs, dialect)? {
                 graph.edge_type = edge_type;
             } else if !plan.add_graphml(&inputs, dialect, |options| options.edge_type.clone_from(&edge_type))? {
-                edges.push((Table::of(inputs, None, dialect)?, edge_type, false));
+                edges.push((Table::of(inputs, None, dialect)?, edge_type));
             }
         }
-        for argument in arguments.edge_lists {
+        for argument in &arguments.edge_list {
             let (name, edge_type) = split_argument(argument);
             let inputs = plan.named_inputs(name)?;
-            let tables = edge_list::tables(inputs, dialect, roles, &mut plan.notes)?;
-            edges.push((tables, edge_type.map(str::to_owned), true));
+            let mut tables = edge_list::tables(inputs, dialect, roles, &mut plan.notes)?;
+            tables.iter_mut().for_each(|table| table.is_edge_list = true);
+            edges.push((tables, edge_type.map(str::to_owned)));
         }
 
         // Without a reason to guess, a plain CSV file of nodes has no id and only strings, as in earlier releases.
-        let needs_ids = edges
-            .iter()
-            .any(|(tables, _, is_edge_list)| *is_edge_list || is_plain(tables));
+        let has_edge_lists = !arguments.edge_list.is_empty();
+        let needs_ids = has_edge_lists || edges.iter().any(|(tables, _)| is_plain(tables));
         let first_start = match edges.first() {
-            Some((tables, _, is_edge_list)) if !nodes.is_empty() && is_plain(tables) => {
-                plain::first_start(&tables[0], *is_edge_list, roles)?
-            }
+            Some((tables, _)) if !nodes.is_empty() && is_plain(tables) => plain::first_start(&tables[0], roles)?,
             _ => None,
         };
         for (name, tables, labels) in nodes {
@@ -159,20 +120,16 @@ impl Plan {
         for graph in graphs {
             plan.add_node_link(graph, arguments)?;
         }
-        for (tables, edge_type, is_edge_list) in edges {
-            let before = plan.edges.len();
+        for (tables, edge_type) in edges {
             if is_plain(&tables) {
-                plan.add_plain_edges(tables, edge_type, is_edge_list, arguments)?;
+                plan.add_plain_edges(tables, edge_type, arguments)?;
             } else {
                 plan.add(tables, arguments.type_guess(false), |header, separator| {
                     header::edges(header, edge_type, separator).map(Layout::Edges)
                 })?;
             }
-            if is_edge_list {
-                plan.edge_lists.extend_from_slice(&plan.edges[before..]);
-            }
         }
-        match arguments.dir {
+        match &arguments.dir {
             Some(dir) if dir.is_dir() => plan.add_folder(dir, arguments)?,
             Some(file) => {
                 let input = plan.input(file)?;
@@ -181,14 +138,14 @@ impl Plan {
             None => {}
         }
         plan.refuse_nodes_of_neither_end()?;
-        draft::refuse_unclear(&plan)?;
+        plan.refuse_shared_ids()?;
         if dialect.id_type != Some(ValueType::String) && plan.is_plain() && guess::whole_ids::apply(&mut plan)? {
             plan.note("ids such as 7.0 are read as integers, unless you add --id-type string".to_owned());
         }
         Ok(plan)
     }
 
-    fn add_folder(&mut self, dir: &Path, arguments: &Arguments) -> Result<(), LoadError> {
+    fn add_folder(&mut self, dir: &Path, arguments: &LoadArgs) -> Result<(), LoadError> {
         let (tables, mut others) = files::of_folder(dir)?;
         for path in tables {
             if !files::is_json_lines(&path) {
@@ -224,13 +181,13 @@ impl Plan {
     }
 
     /// Adds a file of any format.
-    fn add_file(&mut self, input: Input, arguments: &Arguments) -> Result<(), LoadError> {
+    fn add_file(&mut self, input: Input, arguments: &LoadArgs) -> Result<(), LoadError> {
         match recognise(&input, arguments.dialect.encoding)? {
             FileKind::Csv | FileKind::Parquet | FileKind::Json(_) => self.add_tables(vec![input], arguments),
             FileKind::NodeLink => self.add_node_link(NodeLink::new(input), arguments),
-            FileKind::ApocJson => self.add_document(input, Syntax::ApocJson, None, arguments.dialect),
-            FileKind::Exported => self.add_document(input, Syntax::Exported, None, arguments.dialect),
-            FileKind::GraphMl(_) => self.add_graphml(&[input], arguments.dialect, |_| {}).map(drop),
+            FileKind::ApocJson => self.add_document(input, Syntax::ApocJson, None, &arguments.dialect),
+            FileKind::Exported => self.add_document(input, Syntax::Exported, None, &arguments.dialect),
+            FileKind::GraphMl(_) => self.add_graphml(&[input], &arguments.dialect, |_| {}).map(drop),
         }
     }
 
@@ -305,13 +262,13 @@ impl Plan {
     }
 
     /// Adds files whose one header says what they hold.
-    fn add_tables(&mut self, inputs: Vec<Input>, arguments: &Arguments) -> Result<(), LoadError> {
-        let Arguments { dialect, roles, .. } = arguments;
+    fn add_tables(&mut self, inputs: Vec<Input>, arguments: &LoadArgs) -> Result<(), LoadError> {
+        let LoadArgs { dialect, roles, .. } = arguments;
         let tables = Table::of(inputs, None, dialect)?;
         let first = &tables[0];
         let Some(column) = apoc_csv::start_column(&first.header) else {
             if is_plain(&tables) && roles.has_ends(&first.header) {
-                return self.add_plain_edges(tables, None, false, arguments);
+                return self.add_plain_edges(tables, None, arguments);
             }
             if is_plain(&tables) && roles.has_id(&first.header) {
                 return self.add_plain_nodes(tables, Vec::new(), true, None, arguments);
@@ -359,11 +316,10 @@ impl Plan {
             path: mapping.to_owned(),
             source: Box::new(source),
         })?;
-        let of_mapping = Dialect::of_mapping(&described).map_err(|problem| LoadError::Layout {
+        let dialect = dialect.or_mapping(&described).map_err(|problem| LoadError::Layout {
             path: mapping.to_owned(),
             problem,
         })?;
-        let dialect = dialect.or(&of_mapping);
         let dir = dir.unwrap_or(Path::new("."));
         let tables = |plan: &mut Plan, file: &Path, header: &Option<Vec<String>>| {
             let header = header.as_ref().map(|names| Header::from(names.as_slice()));

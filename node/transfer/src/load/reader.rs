@@ -24,7 +24,7 @@ use super::layout::{EdgeLayout, End};
 use super::missing_nodes::MissingNodes;
 use super::plan::{Plan, Source};
 use super::remarks::Remarks;
-use super::rows::FileRows;
+use super::rows::{FileRows, ReadRow};
 use super::sender::Kind;
 use super::sort::BucketSort;
 use super::table::Table;
@@ -345,22 +345,16 @@ impl Phase {
     }
 }
 
-/// The line of a row, with the reason why its text cannot be loaded.
-type ReadRow = (u64, Result<(), RowError>);
-
 /// Reads the next row of a table into the record.
 fn next_row(table: &Table, rows: &mut FileRows, record: &mut StringRecord) -> Result<Option<ReadRow>, LoadError> {
-    Ok(
-        match rows.next(record).map_err(|source| table.input.unreadable(source))? {
-            Next::End => None,
-            Next::Bad { line, problem } => Some((line, Err(problem.into()))),
-            Next::Row { line } if table.is_header(record) => Some((line, Err(RowError::Header))),
-            Next::Row { line } if table.is_decoded() && has_replacement(record) => {
-                Some((line, Err(RowError::NotEncoded)))
-            }
-            Next::Row { line } => Some((line, Ok(()))),
-        },
-    )
+    let row = match rows.next(record).map_err(|source| table.input.unreadable(source))? {
+        Next::End => return Ok(None),
+        Next::Bad { line, problem } => (line, Err(problem.into())),
+        Next::Row { line } if table.is_header(record) => (line, Err(RowError::Header)),
+        Next::Row { line } if table.is_decoded() && has_replacement(record) => (line, Err(RowError::NotEncoded)),
+        Next::Row { line } => (line, Ok(())),
+    };
+    Ok(Some(row))
 }
 
 /// Returns the ids of both ends, if the row can be loaded.
@@ -388,10 +382,10 @@ fn check_ends(layout: &EdgeLayout, record: &StringRecord, rows: &FileRows) -> Re
 
 /// Flattens the maps of a row if the user wants that, and warns of those that remain.
 fn handle_maps(table: &Table, properties: &mut Properties, remarks: &mut Remarks) -> Result<(), RowError> {
-    if table.flattens {
-        maps::flatten(properties)?;
-    }
     if table.has_typed_values() {
+        if table.flattens {
+            maps::flatten(properties)?;
+        }
         maps::remark_on(properties, remarks);
     }
     Ok(())

@@ -7,8 +7,6 @@ use std::fmt;
 use std::io::{self, BufReader, Read};
 use std::sync::LazyLock;
 
-use csv::StringRecord;
-use kotoba_import::rows::Next;
 use kotoba_proto::v1::Value;
 use kotoba_proto::value::from_json;
 use regex::Regex;
@@ -16,15 +14,15 @@ use serde::Deserializer;
 use serde::de::{MapAccess, Visitor};
 use serde_json::Value as Json;
 
+use super::cells::{Cell, CellReader};
 use super::document::json_values::JsonValues;
 use super::document::lines::Lines;
 use super::edge_list::ENDS;
 use super::edge_list::lines::{is_comment, read_line};
 use super::error::RowError;
 use super::field::warning::has_large_integer;
-use super::parquet::parts::ColumnUse;
-use super::parquet::{Cell, names_in, plain_text};
 use super::pattern;
+use super::rows::ReadRow;
 use super::table::Header;
 
 const MAX_KEYS: usize = 65_536;
@@ -65,20 +63,16 @@ pub(super) struct RecordRows {
     text: Text,
     syntax: RecordSyntax,
     positions: BTreeMap<String, usize>,
-    /// How the load uses columns, by their positions.
-    pub uses: BTreeMap<usize, ColumnUse>,
-    /// The values of the last columns, which come from the names of the file's folders.
-    pub partition: Vec<Value>,
     /// The number of the last line, or of the last object in a list.
     number: u64,
-    /// The cells of the last row.
-    pub cells: Vec<Cell>,
-    /// Why the last line is not a record.
-    pub problem: Option<RowError>,
 }
 
 impl RecordRows {
-    pub(super) fn new(text: Box<dyn Read + Send>, syntax: RecordSyntax, header: &Header) -> io::Result<Self> {
+    pub(super) fn new<'a>(
+        text: Box<dyn Read + Send>,
+        syntax: RecordSyntax,
+        keys: impl Iterator<Item = &'a str>,
+    ) -> io::Result<Self> {
         let text = match syntax {
             RecordSyntax::JsonLines | RecordSyntax::NetworkX => Text::Lines(BufReader::new(text), Vec::new()),
             RecordSyntax::JsonArray => Text::Objects(JsonValues::new(Lines::new(text)?, 1, &[])),
@@ -88,12 +82,8 @@ impl RecordRows {
         Ok(RecordRows {
             text,
             syntax,
-            positions: header.iter().map(str::to_owned).zip(0..).collect(),
-            uses: BTreeMap::new(),
-            partition: Vec::new(),
+            positions: keys.map(str::to_owned).zip(0..).collect(),
             number: 0,
-            cells: Vec::new(),
-            problem: None,
         })
     }
 
@@ -111,36 +101,6 @@ impl RecordRows {
             }
         }
         Ok(header)
-    }
-
-    /// Fills the record with the texts of those cells that can be an id, a label or a type.
-    pub(super) fn next(&mut self, record: &mut StringRecord) -> io::Result<Next> {
-        let Some(entries) = self.next_entries()? else {
-            return Ok(Next::End);
-        };
-        self.cells.clear();
-        self.cells
-            .resize(self.positions.len() - self.partition.len(), Ok(Value::null()));
-        self.cells.extend(self.partition.iter().cloned().map(Ok));
-        self.problem = entries.as_ref().err().cloned().map(RowError::Entity);
-        for (key, json) in entries.unwrap_or_default() {
-            let changed = || io::Error::other("the file was changed during the load");
-            self.cells[*self.positions.get(&key).ok_or_else(changed)?] = Ok(from_json(json));
-        }
-        record.clear();
-        for (position, value) in self.cells.iter().flatten().enumerate() {
-            let text = match self.uses.get(&position) {
-                Some(used @ (ColumnUse::Labels | ColumnUse::Type)) => {
-                    let names = names_in(&self.cells[position], *used);
-                    names
-                        .map_err(|problem| self.problem = Some(RowError::Entity(problem)))
-                        .ok()
-                }
-                Some(ColumnUse::Number | ColumnUse::Id) | None => plain_text(value),
-            };
-            record.push_field(&text.unwrap_or_default());
-        }
-        Ok(Next::Row { line: self.number })
     }
 
     fn next_entries(&mut self) -> io::Result<Option<Result<Entries, String>>> {
@@ -173,6 +133,20 @@ impl RecordRows {
                 Ok(Some(entries))
             }
         }
+    }
+}
+
+impl CellReader for RecordRows {
+    fn next(&mut self, cells: &mut Vec<Cell>) -> io::Result<Option<ReadRow>> {
+        let Some(mut entries) = self.next_entries()? else {
+            return Ok(None);
+        };
+        cells.resize(self.positions.len(), Ok(Value::null()));
+        for (key, json) in entries.iter_mut().flat_map(std::mem::take) {
+            let changed = || io::Error::other("the file was changed during the load");
+            cells[*self.positions.get(&key).ok_or_else(changed)?] = Ok(from_json(json));
+        }
+        Ok(Some((self.number, entries.map(drop).map_err(RowError::Entity))))
     }
 }
 

@@ -8,22 +8,23 @@ use kotoba_proto::v1::Value;
 use kotoba_proto::v1::value::Kind;
 use kotoba_proto::value::{Properties, ValueType, to_json};
 
+use super::cells::{Cell, TypedFile};
 use super::dialect::Spaces;
 use super::edits::has_spaces;
 use super::error::RowError;
 use super::field::{Notation, warning};
 use super::layout::{Column, LabelColumn, Shared};
-use super::parquet::{Cell, ParquetRows};
-use super::records::RecordRows;
 use super::remarks::Remarks;
 use super::table::Table;
 
 pub(super) type TextRows = Rows<Box<dyn Read + Send>>;
 
+/// The line of a row, with the reason why it cannot be loaded.
+pub(super) type ReadRow = (u64, Result<(), RowError>);
+
 pub(super) enum FileRows<'a> {
     Text(TextFile<'a>),
-    Parquet(Box<ParquetRows>),
-    Records(Box<RecordRows>),
+    Typed(TypedFile<'a>),
 }
 
 /// The rows of a CSV file or an edge list.
@@ -105,23 +106,21 @@ impl FileRows<'_> {
     pub(super) fn next(&mut self, record: &mut StringRecord) -> io::Result<Next> {
         match self {
             FileRows::Text(rows) => rows.next(record),
-            FileRows::Parquet(rows) => rows.next(record),
-            FileRows::Records(rows) => rows.next(record),
+            FileRows::Typed(rows) => rows.next(record),
         }
     }
 
     /// Returns the values of the last row, if the file gives their types.
     pub(super) fn cells(&self) -> &[Cell] {
         match self {
-            FileRows::Parquet(rows) => &rows.cells,
-            FileRows::Records(rows) => &rows.cells,
+            FileRows::Typed(rows) => &rows.cells,
             FileRows::Text(_) => &[],
         }
     }
 
     /// Fails if the last row is no record, or if one of these columns holds a value that cannot be an id.
     pub(super) fn check(&self, record: &StringRecord, columns: &[usize]) -> Result<(), RowError> {
-        if let FileRows::Records(rows) = self
+        if let FileRows::Typed(rows) = self
             && let Some(problem) = &rows.problem
         {
             return Err(problem.clone());
@@ -156,7 +155,7 @@ impl FileRows<'_> {
                 .warning(&column.value_type, &column.defaults, text)
                 .or_else(|| match self {
                     FileRows::Text(file) if is_string => file.warning(column, text),
-                    FileRows::Text(_) | FileRows::Parquet(_) | FileRows::Records(_) => None,
+                    FileRows::Text(_) | FileRows::Typed(_) => None,
                 });
             if let Some(warning) = warning {
                 remarks.add_about("column", &column.key, warning);
@@ -185,15 +184,8 @@ impl FileRows<'_> {
         record: &StringRecord,
         properties: &mut Properties,
     ) -> Result<(), RowError> {
-        if let FileRows::Parquet(rows) = self {
-            rows.check_names()?;
-        }
         for column in &shared.properties {
             let text = &record[column.index];
-            let typed = |cells: &mut [Cell]| {
-                let cell = std::mem::replace(&mut cells[column.index], Ok(Value::null()));
-                cell.and_then(|value| typed_value(column, text, value))
-            };
             let value = match self {
                 FileRows::Text(file) if text.is_empty() && file.has_empty_value(column) => {
                     let empty =
@@ -201,8 +193,10 @@ impl FileRows<'_> {
                     empty.map(Some)
                 }
                 FileRows::Text(_) => continue,
-                FileRows::Records(rows) => typed(&mut rows.cells),
-                FileRows::Parquet(rows) => typed(&mut rows.cells),
+                FileRows::Typed(rows) => {
+                    let cell = std::mem::replace(&mut rows.cells[column.index], Ok(Value::null()));
+                    cell.and_then(|value| typed_value(column, text, value))
+                }
             };
             let value = value.map_err(|problem| RowError::Value {
                 column: column.key.clone(),

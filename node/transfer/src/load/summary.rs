@@ -74,12 +74,11 @@ impl Summary {
 
     pub(crate) fn table(&self) -> String {
         let mut table = Table::new(["kind", "name", "count"]);
-        let of_kind = |kind: &'static str, counts: &BTreeMap<String, u64>| -> Vec<[String; 3]> {
-            let row = |(name, count): (&String, &u64)| [kind.to_owned(), name.clone(), grouped(*count)];
-            counts.iter().map(row).collect()
-        };
-        let rows = [of_kind("node", &self.nodes), of_kind("relationship", &self.edges)].concat();
-        rows.into_iter().for_each(|row| table.push(row));
+        for (kind, counts) in [("node", &self.nodes), ("relationship", &self.edges)] {
+            for (name, count) in counts {
+                table.push([kind.to_owned(), name.clone(), grouped(*count)]);
+            }
+        }
         table.render()
     }
 
@@ -141,11 +140,6 @@ mod tests {
         summary.add_nodes(&[("Person".to_owned(), 34), ("Message:Post".to_owned(), 1)].into());
         summary.add_edges(&[("KNOWS".to_owned(), 7)].into());
         summary
-    }
-
-    #[test]
-    fn counts_are_summed_over_batches() {
-        assert_eq!(summary().totals(), "1,235 nodes, 7 relationships");
     }
 
     #[test]

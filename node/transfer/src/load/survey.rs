@@ -5,13 +5,14 @@ use std::sync::Arc;
 
 use kotoba_proto::value::ValueType;
 
+use super::cells::ColumnUse;
 use super::dialect::Spaces;
 use super::document::apoc_json;
 use super::error::LoadError;
 use super::field::brackets::{self, Words};
 use super::field::{Decimal, Notation};
 use super::layout::{Column, Layout};
-use super::parquet::parts::{ColumnUse, Columns};
+use super::parquet::parts::Columns;
 use super::table::Table;
 use super::{ids, neptune};
 
@@ -22,7 +23,7 @@ const SAMPLED_FILES: usize = 2;
 /// Surveys the files of one header, of which there is at least one. Returns what a person should know about them.
 pub(super) fn complete(tables: &mut [Table], layout: &mut Layout) -> Result<Vec<String>, LoadError> {
     let mut notes = Vec::new();
-    if let Some((_, columns)) = &tables[0].parquet {
+    if let Some(columns) = &tables[0].parquet {
         notes = apply_metadata(&tables[0], columns, layout);
     }
     let mut uses = uses_of(layout);
@@ -52,12 +53,8 @@ pub(super) fn complete(tables: &mut [Table], layout: &mut Layout) -> Result<Vec<
         })?;
     }
     let is_stored = |index: &usize| layout.shared().properties.iter().any(|column| column.index == *index);
-    uses.extend(
-        id_columns
-            .iter()
-            .filter(|index| !is_stored(index))
-            .map(|index| (*index, ColumnUse::Id)),
-    );
+    let unstored = id_columns.iter().filter(|index| !is_stored(index));
+    uses.extend(unstored.map(|index| (*index, ColumnUse::Id)));
     set_uses(tables, uses);
 
     let mut json_lists = BTreeSet::new();
@@ -109,14 +106,7 @@ impl Forms {
 /// Tells the readers of typed values how the load uses the columns.
 fn set_uses(tables: &mut [Table], uses: BTreeMap<usize, ColumnUse>) {
     let uses = Arc::new(uses);
-    for table in tables {
-        if let Some((part, _)) = &mut table.parquet {
-            part.uses = uses.clone();
-        }
-        if let Some((_, own)) = &mut table.records {
-            own.clone_from(&uses);
-        }
-    }
+    tables.iter_mut().for_each(|table| table.uses = uses.clone());
 }
 
 /// Leaves the row numbers of pandas out of a layout. Returns the notes about the columns that are loaded.
@@ -151,12 +141,7 @@ fn uses_of(layout: &Layout) -> BTreeMap<usize, ColumnUse> {
     let numbers = layout.shared().properties.iter().filter(is_number);
     let mut uses = BTreeMap::from_iter(numbers.map(|column| (column.index, ColumnUse::Number)));
     match layout {
-        Layout::Nodes(nodes) => uses.extend(
-            nodes
-                .label_columns
-                .iter()
-                .map(|column| (column.index, ColumnUse::Labels)),
-        ),
+        Layout::Nodes(nodes) => uses.extend(nodes.label_columns.iter().map(|own| (own.index, ColumnUse::Labels))),
         Layout::Edges(edges) => uses.extend(edges.type_column.map(|index| (index, ColumnUse::Type))),
     }
     uses

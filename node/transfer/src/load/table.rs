@@ -7,6 +7,7 @@ use std::sync::atomic::AtomicU64;
 use csv::StringRecord;
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 
+use super::cells::{ColumnUse, TypedFile};
 use super::dialect::{Dialect, Format, Spaces, lines_above_header, named_delimiter};
 use super::edge_list::lines::{AsCsv, Separation};
 use super::edits::Edits;
@@ -16,7 +17,7 @@ use super::file_kind::{FileKind, check_later_file, recognise};
 use super::header;
 use super::input::Input;
 use super::parquet::ParquetRows;
-use super::parquet::parts::{self, ColumnUse, Columns, Part};
+use super::parquet::parts::{self, Columns};
 use super::partition::{self, Partition};
 use super::records::{RecordRows, RecordSyntax};
 use super::rows::{FileRows, RowFilter, TextFile, TextRows};
@@ -43,12 +44,16 @@ pub(super) struct Table {
     pub skipped_lines: u16,
     pub notation: Notation,
     pub filter: Option<RowFilter>,
-    /// This is set for a Parquet file, with the columns of its whole table.
-    pub parquet: Option<(Part, Arc<Columns>)>,
-    /// This is set for an edge list that is read as CSV.
-    pub edge_list: Option<Separation>,
-    /// This is set for a file whose lines name their own values, with the use that the load makes of its columns.
-    pub records: Option<(RecordSyntax, BTreeMap<usize, ColumnUse>)>,
+    /// This is set for a Parquet file, and has the columns of its whole table.
+    pub parquet: Option<Arc<Columns>>,
+    /// This is set for a file whose lines name their own values.
+    pub records: Option<RecordSyntax>,
+    /// How the load uses the columns of such files, by their positions. This is known once the layout is.
+    pub uses: Arc<BTreeMap<usize, ColumnUse>>,
+    /// True if the file was named as an edge list.
+    pub is_edge_list: bool,
+    /// This is set for an edge list whose lines are converted to CSV.
+    pub separation: Option<Separation>,
     /// The default labels of the start and end nodes, if the file says that they are of two kinds.
     pub end_labels: Option<[&'static str; 2]>,
     pub edits: Edits,
@@ -80,12 +85,8 @@ impl Table {
             }
             FileKind::NodeLink => return Err(first.misunderstood(LayoutError::WholeGraph("node-link JSON"))),
             FileKind::Exported => return Err(first.misunderstood(LayoutError::PartOfExport)),
-            FileKind::ApocJson => {
-                return Err(first.misunderstood(LayoutError::WholeGraph("APOC's JSON")));
-            }
-            FileKind::GraphMl(_) => {
-                return Err(first.misunderstood(LayoutError::WholeGraph("GraphML")));
-            }
+            FileKind::ApocJson => return Err(first.misunderstood(LayoutError::WholeGraph("APOC's JSON"))),
+            FileKind::GraphMl(_) => return Err(first.misunderstood(LayoutError::WholeGraph("GraphML"))),
         }
         let (mut rows, mut format, skipped_lines) = open(first, dialect)?;
         let has_header = header.is_none();
@@ -134,14 +135,13 @@ impl Table {
         }
         let mut header = Header::from(syntax.first_columns());
         for input in &inputs {
-            let rows = RecordRows::new(input.text(dialect.encoding, &Arc::default())?, syntax, &header);
+            let rows = RecordRows::new(input.text(dialect.encoding, &Arc::default())?, syntax, header.iter());
             let extended = rows.and_then(|rows| rows.extend_header(header));
             header = extended.map_err(|source| input.unreadable(source))?;
         }
         let first = Table {
             header: Arc::new(header),
-            records: Some((syntax, BTreeMap::new())),
-            flattens: dialect.flatten,
+            records: Some(syntax),
             ..Self::new(inputs[0].clone(), dialect)
         };
         Ok(with_partitions(first.for_each_of(inputs)))
@@ -167,15 +167,17 @@ impl Table {
             },
             filter: None,
             parquet: None,
-            edge_list: None,
             records: None,
+            uses: Arc::default(),
+            is_edge_list: false,
+            separation: None,
             end_labels: None,
             edits: Edits {
                 fills_rows: dialect.fill_short_rows,
                 ..Edits::default()
             },
             may_quote_all: true,
-            flattens: false,
+            flattens: dialect.flatten,
             is_first: true,
             encoding: dialect.encoding,
         }
@@ -198,7 +200,7 @@ impl Table {
 
     /// All files must have the same columns. A header that is given renames them.
     fn of_parquet(inputs: Vec<Input>, names: Option<Header>, dialect: &Dialect) -> Result<Vec<Self>, LoadError> {
-        let (columns, parts) = parts::describe(&inputs)?;
+        let (columns, partitions) = parts::describe(&inputs)?;
         let mut header = names.unwrap_or_default();
         if ![0, columns.stored_count, columns.names.len()].contains(&header.len()) {
             return Err(inputs[0].misunderstood(LayoutError::HeaderWidth {
@@ -207,34 +209,32 @@ impl Table {
             }));
         }
         header.extend(&columns.names[header.len()..]);
-        let header = Arc::new(header);
-        let columns = Arc::new(columns);
-        let table = |(at, (input, part))| Table {
-            header: header.clone(),
-            parquet: Some((part, columns.clone())),
-            flattens: dialect.flatten,
-            is_first: at == 0,
+        let first = Table {
+            header: Arc::new(header),
+            parquet: Some(Arc::new(columns)),
             encoding: None,
-            ..Self::new(input, dialect)
+            ..Self::new(inputs[0].clone(), dialect)
         };
-        Ok(inputs.into_iter().zip(parts).enumerate().map(table).collect())
+        let mut tables = first.for_each_of(inputs);
+        for (table, partition) in tables.iter_mut().zip(partitions) {
+            table.edits.partition = partition;
+        }
+        Ok(tables)
     }
 
     /// Its rows behind the header; `count` grows by the bytes that are read.
     pub(super) fn rows(&self, count: &Arc<AtomicU64>) -> Result<FileRows<'_>, LoadError> {
         let unreadable = |source| self.input.unreadable(source);
-        if let Some((part, _)) = &self.parquet {
-            let rows = ParquetRows::open(self.input.file()?, part.clone(), count.clone());
-            return Ok(FileRows::Parquet(Box::new(rows.map_err(unreadable)?)));
+        if self.parquet.is_some() {
+            let rows = ParquetRows::open(self.input.file()?, self.uses.clone(), count.clone());
+            return Ok(FileRows::Typed(TypedFile::new(self, rows.map_err(unreadable)?)));
         }
         let mut text = self.input.text(self.encoding, count)?;
-        if let Some((syntax, uses)) = &self.records {
-            let mut rows = RecordRows::new(text, *syntax, &self.header).map_err(unreadable)?;
-            rows.uses.clone_from(uses);
-            rows.partition.clone_from(&self.edits.partition);
-            return Ok(FileRows::Records(Box::new(rows)));
+        if let Some(syntax) = self.records {
+            let rows = RecordRows::new(text, syntax, self.header.iter().take(self.stored_width()));
+            return Ok(FileRows::Typed(TypedFile::new(self, rows.map_err(unreadable)?)));
         }
-        if let Some(separation) = self.edge_list.filter(|separation| *separation != Separation::Table) {
+        if let Some(separation) = self.separation {
             text = Box::new(AsCsv::new(text, separation, self.format.quote));
         }
         let mut rows = Rows::new(text, self.format.into());
@@ -251,7 +251,7 @@ impl Table {
         }))
     }
 
-    /// Returns the number of columns of a text file, without those of its folders.
+    /// Returns the number of columns of the file, without those of its folders.
     pub(super) fn stored_width(&self) -> usize {
         self.header.len() - self.edits.partition.len()
     }

@@ -18,8 +18,6 @@ pub(in crate::load) enum Separation {
     Tabs,
     /// Another character separates two fields.
     Delimiter,
-    /// The file is a table that begins with its header. It has no comments, and is read as it is.
-    Table,
 }
 
 pub(in crate::load) fn is_comment(line: &[u8]) -> bool {
@@ -88,7 +86,7 @@ impl<R: Read> AsCsv<R> {
         let has_blanks = match self.separation {
             Separation::Blanks => true,
             Separation::Tabs => !self.line.contains(&b'\t') && str::from_utf8(&self.line).is_ok_and(are_numbers),
-            Separation::Delimiter | Separation::Table => false,
+            Separation::Delimiter => false,
         };
         if !has_blanks {
             return converted.extend(&self.line);

@@ -52,7 +52,7 @@ pub(super) fn tables(
     let mut first = Table {
         format,
         skipped_lines: outline.skipped_lines,
-        edge_list: Some(separation),
+        separation: Some(separation),
         end_labels: outline.end_labels,
         ..Table::new(input.clone(), dialect)
     };
@@ -71,10 +71,7 @@ pub(super) fn tables(
     // A table that begins with its header has no comments, so its ids may be hashtags.
     if first.has_header && outline.comment.is_none() && separation != Separation::Blanks {
         let mut tables = Table::of(inputs, None, dialect)?;
-        for table in &mut tables {
-            table.edge_list = Some(Separation::Table);
-            table.edits.fills_rows = true;
-        }
+        tables.iter_mut().for_each(|table| table.edits.fills_rows = true);
         return Ok(tables);
     }
     late_comment.into_iter().for_each(&mut note);

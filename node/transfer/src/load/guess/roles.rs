@@ -4,9 +4,9 @@ use clap::Args;
 use clap::builder::NonEmptyStringValueParser;
 
 use super::ends;
-use crate::load::error::LayoutError;
+use crate::load::error::{LayoutError, LoadError};
 use crate::load::header;
-use crate::load::table::Header;
+use crate::load::table::{Header, Table};
 
 /// These names are compared in lower case, and without any character but letters and digits.
 const IDS: [&str; 4] = ["id", "nodeid", "node", "key"];
@@ -112,17 +112,17 @@ impl Roles {
     /// Returns the header of a table of relationships with its roles.
     ///
     /// A column of types is guessed only if the file `needs_type`.
-    pub(in crate::load) fn of_edges(
-        &self,
-        header: &Header,
-        first_rows: &[Header],
-        needs_type: bool,
-        is_edge_list: bool,
-    ) -> Result<Header, LayoutError> {
+    pub(in crate::load) fn of_edges(&self, table: &Table, needs_type: bool) -> Result<Header, LoadError> {
+        let with_roles = self.with_edge_roles(table, &table.first_rows()?, needs_type);
+        with_roles.map_err(|problem| table.input.misunderstood(problem))
+    }
+
+    fn with_edge_roles(&self, table: &Table, first_rows: &[Header], needs_type: bool) -> Result<Header, LayoutError> {
+        let header = &*table.header;
         let [start, end] = match self.start_column.as_ref().zip(self.end_column.as_ref()) {
             Some((start, end)) => [position(header, start)?, position(header, end)?],
-            None => ends::of(header, first_rows, is_edge_list).ok_or_else(|| LayoutError::NoEnds {
-                present: listed(header),
+            None => ends::of(header, first_rows, table.is_edge_list).ok_or_else(|| LayoutError::NoEnds {
+                present: Vec::from_iter(header).join(", "),
             })?,
         };
         // Gephi's column `Type` holds these words.
@@ -166,20 +166,6 @@ fn distinct(columns: &[usize]) -> Result<(), LayoutError> {
     repeated.map_or(Ok(()), |at| Err(LayoutError::TwoRoles(columns[at] + 1)))
 }
 
-/// Returns these roles with the likeliest ends of a header that has no usual names for them.
-pub(in crate::load) fn with_likeliest_ends(roles: &Roles, header: &Header) -> Option<Roles> {
-    let names = header.iter().map(simplified).zip(1_usize..);
-    let mut columns = Vec::from_iter(names.filter(|(name, _)| !name.is_empty() && name != "id"));
-    if columns.iter().filter(|(name, _)| name.ends_with("id")).count() >= 2 {
-        columns.retain(|(name, _)| name.ends_with("id"));
-    }
-    Some(Roles {
-        start_column: Some(columns.first()?.1.to_string()),
-        end_column: Some(columns.get(1)?.1.to_string()),
-        ..roles.clone()
-    })
-}
-
 /// Returns the column in which pandas or R has written an index without a name.
 pub(in crate::load) fn unnamed_index(header: &Header) -> Option<usize> {
     let is_index = |(index, name): (usize, &str)| index == 0 && name.is_empty() || name == "__index_level_0__";
@@ -212,12 +198,5 @@ pub(in crate::load) fn position(header: &Header, name: &str) -> Result<usize, La
     named
         .or(header.get(0).is_some_and(is_first).then_some(0))
         .or(numbered.map(|number| number - 1))
-        .ok_or_else(|| LayoutError::NoColumn {
-            column: name.to_owned(),
-            present: listed(header),
-        })
-}
-
-fn listed(header: &Header) -> String {
-    Vec::from_iter(header).join(", ")
+        .ok_or_else(|| LayoutError::no_column(header, name))
 }

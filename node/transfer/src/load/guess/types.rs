@@ -143,7 +143,7 @@ pub(in crate::load) fn apply(
     }
     for (column, evidence) in open.into_iter().zip(evidence) {
         // A word in the place of a weight is most likely a part of an id that has a blank, so it must be refused.
-        let is_weight = tables[0].edge_list.is_some() && !tables[0].has_header && column.key == WEIGHT;
+        let is_weight = tables[0].separation.is_some() && !tables[0].has_header && column.key == WEIGHT;
         let is_id = ids.contains(&column.index);
         column.value_type = match (evidence.common_type(), &evidence.null) {
             (ValueType::Integer, None) => ValueType::Integer,

@@ -10,7 +10,7 @@ use crate::load::error::LoadError;
 use crate::load::ids;
 use crate::load::pattern;
 use crate::load::plan::{Plan, Source};
-use crate::load::table::Table;
+use crate::load::table::{Header, Table};
 
 /// Returns the integer that pandas or NumPy has written as a float.
 pub(in crate::load) fn from_float(text: &str) -> Option<i64> {
@@ -24,10 +24,7 @@ pub(in crate::load) fn from_float(text: &str) -> Option<i64> {
 /// All ids of the load must be whole numbers, so the versions `1.0` and `1.1` stay strings.
 pub(in crate::load) fn apply(plan: &mut Plan) -> Result<bool, LoadError> {
     let of_nodes = plan.nodes.iter().map(|nodes| (&nodes.table, nodes.layout.id.clone()));
-    let of_edges = plan.edges.iter().map(|edges| {
-        let ends = [edges.layout.start.columns[0], edges.layout.end.columns[0]];
-        (&edges.table, ends.to_vec())
-    });
+    let of_edges = plan.edges.iter().map(|edges| (&edges.table, edges.layout.id_columns()));
     let tables = Vec::from_iter(of_nodes.chain(of_edges));
     if !begin_with_floats(&tables)? || !are_whole(&tables)? {
         return Ok(false);
@@ -41,8 +38,8 @@ pub(in crate::load) fn apply(plan: &mut Plan) -> Result<bool, LoadError> {
             }
         }
     }
-    for Source { table, layout } in plan.edges.iter_mut().chain(&mut plan.edge_lists) {
-        table.edits.whole_ids = vec![layout.start.columns[0], layout.end.columns[0]];
+    for Source { table, layout } in &mut plan.edges {
+        table.edits.whole_ids = layout.id_columns();
     }
     Ok(true)
 }
@@ -67,12 +64,8 @@ fn are_whole(tables: &[(&Table, Vec<usize>)]) -> Result<bool, LoadError> {
             let is_float = !table.has_typed_values() && from_float(text).is_some();
             is_float || ids::number(text).is_some() || table.notation.is_missing(text)
         };
-        let mut are_all_whole = true;
-        table.scan(|record| {
-            are_all_whole = columns.iter().filter_map(|column| record.get(*column)).all(is_whole);
-            are_all_whole
-        })?;
-        if !are_all_whole {
+        let has_other = |record: &Header| !columns.iter().filter_map(|column| record.get(*column)).all(is_whole);
+        if table.find(|record| has_other(record).then_some(()))?.is_some() {
             return Ok(false);
         }
     }

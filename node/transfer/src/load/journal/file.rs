@@ -25,14 +25,9 @@ pub enum FileError {
     Open { path: PathBuf, source: io::Error },
     #[error("another load has the progress file {} open", path.display())]
     InUse { path: PathBuf },
-    #[error(
-        "{} is not a progress file that this version of kotoba can read: choose another with --progress",
-        path.display()
-    )]
+    #[error("{} is not a progress file that this version of kotoba can read: resume with the version that began it, \
+         or choose another file with --progress", path.display())]
     Format { path: PathBuf },
-    #[error("{} is the progress file of a load that another version of kotoba began: resume with that version, or \
-         choose another file with --progress to start over", path.display())]
-    Version { path: PathBuf },
     #[error("the progress file {} is damaged at byte {at}, so the load cannot resume: delete the loaded data and this \
          file, then load again", path.display())]
     Damaged { path: PathBuf, at: u64 },
@@ -152,11 +147,7 @@ fn read_all<R: DeserializeOwned>(path: &Path, file: &mut File) -> Result<(Vec<R>
     }
     reader.read_exact(&mut magic).map_err(failed)?;
     if magic != *MAGIC {
-        let path = path.to_owned();
-        return Err(match magic[..8] == MAGIC[..8] && magic[8].is_ascii_digit() {
-            true => FileError::Version { path },
-            false => FileError::Format { path },
-        });
+        return Err(FileError::Format { path: path.to_owned() });
     }
     let mut records = Vec::new();
     let mut at = MAGIC.len() as u64;
@@ -269,8 +260,6 @@ mod tests {
         bytes[MAGIC.len() + HEAD_BYTES + 2] ^= 1;
         std::fs::write(&path, &bytes).unwrap();
         assert!(matches!(open(&path), Err(FileError::Damaged { at: 9, .. })));
-        std::fs::write(&path, b"id:ID,name\n1,a\n").unwrap();
-        assert!(matches!(open(&path), Err(FileError::Format { .. })));
     }
 
     #[test]
@@ -288,7 +277,7 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("p");
         std::fs::write(&path, b"KTB-LOAD1 records").unwrap();
-        assert!(matches!(open(&path), Err(FileError::Version { .. })));
+        assert!(matches!(open(&path), Err(FileError::Format { .. })));
         assert_eq!(std::fs::read(&path).unwrap(), b"KTB-LOAD1 records");
     }
 }

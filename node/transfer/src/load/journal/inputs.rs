@@ -30,32 +30,14 @@ struct Input {
 /// How the inputs differ from those of the run before.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Changed {
+    #[error("--batch was {before}, not {now}; use the earlier value")]
     Batches { before: u64, now: u64 },
+    #[error("it was begun by another version of kotoba; resume with that version")]
     Version,
+    #[error("the list of files is not the same; give the same files")]
     Files,
+    #[error("the header of {path}, its mapping, or an option for it was changed; change it back")]
     Meaning { path: String },
-}
-
-impl fmt::Display for Changed {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        const ANEW: &str = "or choose another file with --progress to start over";
-        match self {
-            Changed::Batches { before, now } => {
-                write!(f, "--batch was {before}, not {now}; use the earlier value, {ANEW}")
-            }
-            Changed::Version => write!(
-                f,
-                "it was begun by another version of kotoba; resume with that version, {ANEW}"
-            ),
-            Changed::Files => write!(f, "the list of files is not the same; give the same files, {ANEW}"),
-            Changed::Meaning { path } => {
-                write!(
-                    f,
-                    "the header of {path}, its mapping, or an option for it was changed; change it back, {ANEW}"
-                )
-            }
-        }
-    }
 }
 
 impl Inputs {
@@ -88,17 +70,8 @@ impl Inputs {
         if paths(self) != paths(now) {
             return Err(Changed::Files);
         }
-        let mut pairs = self.files.iter().zip(&now.files);
-        pairs.try_for_each(|(before, now)| before.check(now))
-    }
-}
-
-impl Input {
-    fn check(&self, now: &Input) -> Result<(), Changed> {
-        match self.meaning == now.meaning {
-            true => Ok(()),
-            false => Err(Changed::Meaning { path: now.path.clone() }),
-        }
+        let changed = self.files.iter().zip(&now.files).find(|(before, now)| before != now);
+        changed.map_or(Ok(()), |(_, now)| Err(Changed::Meaning { path: now.path.clone() }))
     }
 }
 
@@ -134,8 +107,7 @@ fn hash(described: &str) -> [u8; 16] {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::load::tests::files;
-    use crate::load::writers_tests::plan_in;
+    use crate::load::tests::{files, plan_in};
 
     #[test]
     fn a_load_resumes_only_with_the_options_that_it_began_with() {

@@ -12,40 +12,33 @@ mod recorded;
 mod scalar;
 mod shape;
 
-use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use csv::StringRecord;
-use kotoba_import::rows::Next;
-use kotoba_proto::v1::Value;
-use kotoba_proto::v1::value::Kind;
-use kotoba_proto::value::to_json;
 use parquet::errors::{ParquetError, Result};
 use parquet::file::reader::{FileReader, SerializedFileReader};
 
 use self::leaf::Leaf;
 use self::meanings::ColumnMeanings;
-use self::parts::{ColumnUse, Columns, Part};
+use self::parts::Columns;
 use self::recorded::Metadata;
 use self::scalar::Meaning;
 use self::shape::Shape;
-use super::error::RowError;
+use super::cells::{Cell, CellReader, ColumnUse};
+use super::rows::ReadRow;
 
 /// A batch of rows has about so many bytes before they are decoded.
 const BATCH_BYTES: i64 = 4 << 20;
 const MAX_BATCH_ROWS: i64 = 1_024;
 const MAX_LEAVES: usize = 65_536;
 
-/// The value of a field, or the reason why the graph has no such value.
-pub(super) type Cell = std::result::Result<Value, String>;
-
 pub(super) struct ParquetRows {
     file: SerializedFileReader<File>,
-    part: Part,
+    uses: Arc<BTreeMap<usize, ColumnUse>>,
     metadata: Metadata,
     shapes: Vec<Shape>,
     meanings: Vec<ColumnMeanings>,
@@ -55,8 +48,6 @@ pub(super) struct ParquetRows {
     left_in_group: usize,
     left_in_batch: usize,
     row: u64,
-    /// The cells of the last row.
-    pub cells: Vec<Cell>,
     bytes_read: Arc<AtomicU64>,
 }
 
@@ -77,7 +68,11 @@ fn refusal(text: impl Into<String>) -> ParquetError {
 }
 
 impl ParquetRows {
-    pub(super) fn open(file: File, part: Part, bytes_read: Arc<AtomicU64>) -> io::Result<Self> {
+    pub(super) fn open(
+        file: File,
+        uses: Arc<BTreeMap<usize, ColumnUse>>,
+        bytes_read: Arc<AtomicU64>,
+    ) -> io::Result<Self> {
         guarded(|| {
             let file = SerializedFileReader::new(file)?;
             let schema = file.metadata().file_metadata().schema_descr();
@@ -90,7 +85,7 @@ impl ParquetRows {
                 meanings: meanings::of_columns(file.metadata().file_metadata(), &metadata.columns),
                 shapes,
                 metadata,
-                part,
+                uses,
                 file,
                 leaves: Vec::new(),
                 next_group: 0,
@@ -98,7 +93,6 @@ impl ParquetRows {
                 left_in_group: 0,
                 left_in_batch: 0,
                 row: 0,
-                cells: Vec::new(),
                 bytes_read,
             })
         })
@@ -122,35 +116,8 @@ impl ParquetRows {
         }
     }
 
-    /// Fills the record with the texts of those cells that can be an id, a label or a type. The number of a row is its line.
-    pub(super) fn next(&mut self, record: &mut StringRecord) -> io::Result<Next> {
-        if !guarded(|| self.read_cells())? {
-            return Ok(Next::End);
-        }
-        record.clear();
-        for (position, cell) in self.cells.iter().enumerate() {
-            let text = match self.part.uses.get(&position) {
-                Some(used @ (ColumnUse::Labels | ColumnUse::Type)) => names_in(cell, *used).ok(),
-                Some(ColumnUse::Number | ColumnUse::Id) | None => cell.as_ref().ok().and_then(plain_text),
-            };
-            record.push_field(&text.unwrap_or_default());
-        }
-        self.row += 1;
-        Ok(Next::Row { line: self.row })
-    }
-
-    /// Fails if a cell of the last row holds labels or a type that its text does not give.
-    pub(super) fn check_names(&self) -> std::result::Result<(), RowError> {
-        let has_names = |(_, used): &(&usize, &ColumnUse)| matches!(used, ColumnUse::Labels | ColumnUse::Type);
-        for (position, used) in self.part.uses.iter().filter(has_names) {
-            names_in(&self.cells[*position], *used)
-                .map_err(|problem| RowError::Entity(format!("column {}: {problem}", position + 1)))?;
-        }
-        Ok(())
-    }
-
     /// Returns false after the last row.
-    fn read_cells(&mut self) -> Result<bool> {
+    fn read_cells(&mut self, cells: &mut Vec<Cell>) -> Result<bool> {
         while self.left_in_group == 0 {
             if self.next_group == self.file.num_row_groups() {
                 return Ok(false);
@@ -164,15 +131,14 @@ impl ParquetRows {
         }
         self.left_in_batch -= 1;
         self.left_in_group -= 1;
-        self.cells.clear();
         for shape in &self.shapes {
-            self.cells.push(shape.read_cell(&mut self.leaves)?);
+            cells.push(shape.read_cell(&mut self.leaves)?);
         }
         if let Some(index) = &self.metadata.range_index {
             let number = i128::from(index.start) + i128::from(index.step) * i128::from(self.row);
-            self.cells.push(Ok(i64::try_from(number)?.into()));
+            cells.push(Ok(i64::try_from(number)?.into()));
         }
-        self.cells.extend(self.part.partition.iter().cloned().map(Ok));
+        self.row += 1;
         Ok(true)
     }
 
@@ -182,7 +148,7 @@ impl ParquetRows {
         self.leaves.clear();
         for (position, column) in self.meanings.iter().enumerate() {
             for meaning in &column.leaves {
-                let meaning = match (meaning, self.part.uses.get(&position)) {
+                let meaning = match (meaning, self.uses.get(&position)) {
                     (Meaning::Duration { .. } | Meaning::Months, Some(ColumnUse::Number)) => Meaning::Plain,
                     (Meaning::Unsigned, Some(ColumnUse::Id)) => Meaning::UnsignedDigits,
                     (Meaning::Decimal { scale: 0 }, Some(ColumnUse::Id)) => Meaning::DecimalDigits,
@@ -208,41 +174,9 @@ impl ParquetRows {
     }
 }
 
-/// Returns the text of a value that can be an id, or that a declared type can convert.
-pub(super) fn plain_text(value: &Value) -> Option<Cow<'_, str>> {
-    match value.kind.as_ref()? {
-        Kind::String(text) => Some(text.into()),
-        Kind::Integer(integer) => Some(integer.to_string().into()),
-        // pandas turns a column of integers into floats if one of them is missing.
-        Kind::Float(float) if float.fract() == 0.0 => Some(float.to_string().into()),
-        _ => None,
-    }
-}
-
-/// Returns the text of the labels or the type in a cell. A list of labels is written as JSON.
-pub(super) fn names_in(cell: &Cell, used: ColumnUse) -> std::result::Result<Cow<'_, str>, String> {
-    let value = cell.as_ref().map_err(String::clone)?;
-    match value.as_list() {
-        Some(labels) if used == ColumnUse::Labels => {
-            let names = labels.iter().map(name).collect::<std::result::Result<Vec<_>, _>>()?;
-            Ok(serde_json::Value::from(names).to_string().into())
-        }
-        Some([]) => Ok("".into()),
-        Some([only]) => name(only),
-        Some(_) | None => name(value),
-    }
-}
-
-fn name(value: &Value) -> std::result::Result<Cow<'_, str>, String> {
-    if let Some(text) = plain_text(value) {
-        return Ok(text);
-    }
-    match &value.kind {
-        None | Some(Kind::Null(_)) => Ok("".into()),
-        Some(Kind::Float(float)) if float.is_nan() => Ok("".into()),
-        Some(Kind::Boolean(_) | Kind::Float(_) | Kind::Date(_)) => {
-            Ok(to_json(value).to_string().trim_matches('"').to_owned().into())
-        }
-        Some(_) => Err("a value of this type cannot be a label or a relationship type".to_owned()),
+impl CellReader for ParquetRows {
+    /// The number of a row is its line.
+    fn next(&mut self, cells: &mut Vec<Cell>) -> io::Result<Option<ReadRow>> {
+        Ok(guarded(|| self.read_cells(cells))?.then_some((self.row, Ok(()))))
     }
 }

@@ -1,6 +1,6 @@
 //! The files of one Parquet table: their common columns, and what each adds from its folders and its metadata.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use kotoba_proto::v1::Value;
@@ -11,25 +11,6 @@ use crate::load::error::{LayoutError, LoadError};
 use crate::load::file_kind::{FileKind, recognise};
 use crate::load::input::Input;
 use crate::load::partition::{self, Partition};
-
-/// How one file is read.
-#[derive(Clone, Debug, Default)]
-pub(in crate::load) struct Part {
-    /// The values of the columns that its folders name.
-    pub partition: Vec<Value>,
-    /// How the load uses columns, by their positions. This is known once the layout is.
-    pub uses: Arc<BTreeMap<usize, ColumnUse>>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(in crate::load) enum ColumnUse {
-    Labels,
-    Type,
-    /// The column is declared as an integer or a float, so a duration stays the number that the file stores.
-    Number,
-    /// The column holds ids, so integers that may have more than 63 bits are read as their digits.
-    Id,
-}
 
 /// What all files of a table have in common.
 #[derive(Clone, Debug, Default)]
@@ -44,9 +25,11 @@ pub(in crate::load) struct Columns {
 }
 
 /// Reads the metadata of all files, of which there is at least one. They must have the same columns.
-pub(in crate::load) fn describe(inputs: &[Input]) -> Result<(Columns, Vec<Part>), LoadError> {
+///
+/// Also returns the values that the folders of each file name.
+pub(in crate::load) fn describe(inputs: &[Input]) -> Result<(Columns, Vec<Vec<Value>>), LoadError> {
     let open = |input: &Input| {
-        ParquetRows::open(input.file()?, Part::default(), Arc::default()).map_err(|source| input.unreadable(source))
+        ParquetRows::open(input.file()?, Arc::default(), Arc::default()).map_err(|source| input.unreadable(source))
     };
     let first = open(&inputs[0])?;
     let mut columns = first.columns();
@@ -71,7 +54,7 @@ pub(in crate::load) fn describe(inputs: &[Input]) -> Result<(Columns, Vec<Part>)
         columns.notes.extend(own.notes);
     }
 
-    let mut parts = vec![Part::default(); inputs.len()];
+    let mut parts = vec![Vec::new(); inputs.len()];
     for (level, name) in names_of(&added[0]).into_iter().enumerate() {
         let texts = Vec::from_iter(added.iter().filter_map(|partitions| partitions[level].text.as_deref()));
         let value_type = if first.metadata.strings.contains(&name) {
@@ -80,7 +63,7 @@ pub(in crate::load) fn describe(inputs: &[Input]) -> Result<(Columns, Vec<Part>)
             partition::common_type(&texts)
         };
         for (part, partitions) in parts.iter_mut().zip(&added) {
-            part.partition.push(partitions[level].value(&value_type));
+            part.push(partitions[level].value(&value_type));
         }
         let note = format!("the values come from the names of the folders, and have the type {value_type}");
         columns.notes.insert((Some(columns.names.len()), note));

@@ -68,7 +68,7 @@ impl Plan {
     pub(super) fn note_unused_partitions(&mut self, table: &Table) {
         let path = std::path::absolute(&table.input.path).unwrap_or_default();
         for Partition { name, .. } in Partition::all_of(&path) {
-            let names = table.parquet.iter().flat_map(|(_, columns)| &columns.names);
+            let names = table.parquet.iter().flat_map(|columns| &columns.names);
             let mut names = names.map(String::as_str).chain(table.header.iter());
             if !names.any(|column| column == name) {
                 self.note(format!(

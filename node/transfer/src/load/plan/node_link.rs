@@ -1,12 +1,12 @@
 //! Adds node-link JSON to a plan, as a table of nodes and a table of relationships.
 //! <https://networkx.org/documentation/stable/reference/readwrite/json_graph.html>
 
-use super::{Arguments, Plan};
+use super::Plan;
+use crate::load::LoadArgs;
 use crate::load::dialect::Dialect;
 use crate::load::edge_list::ENDS;
 use crate::load::error::{LayoutError, LoadError};
 use crate::load::file_kind::{FileKind, recognise};
-use crate::load::guess::roles::Roles;
 use crate::load::input::Input;
 use crate::load::records::RecordSyntax;
 use crate::load::table::Table;
@@ -45,8 +45,8 @@ impl NodeLink {
 }
 
 impl Plan {
-    pub(super) fn add_node_link(&mut self, graph: NodeLink, arguments: &Arguments) -> Result<(), LoadError> {
-        let tables = |syntax| Table::of_records(vec![graph.input.clone()], syntax, arguments.dialect);
+    pub(super) fn add_node_link(&mut self, graph: NodeLink, arguments: &LoadArgs) -> Result<(), LoadError> {
+        let tables = |syntax| Table::of_records(vec![graph.input.clone()], syntax, &arguments.dialect);
         let are_numbered = arguments.roles.id_column.is_none();
         let nodes = tables(RecordSyntax::Nodes { are_numbered })?;
         let links = tables(RecordSyntax::Links)?;
@@ -61,11 +61,11 @@ impl Plan {
         if links[0].header.is_empty() {
             return Ok(());
         }
-        let mut roles: Roles = arguments.roles.clone();
+        let mut arguments = arguments.clone();
+        let roles = &mut arguments.roles;
         if roles.start_column.is_none() && ENDS.iter().all(|end| links[0].header.iter().any(|key| key == *end)) {
             [roles.start_column, roles.end_column] = ENDS.map(|end| Some(end.to_owned()));
         }
-        let roles = &roles;
-        self.add_plain_edges(links, graph.edge_type, false, &Arguments { roles, ..*arguments })
+        self.add_plain_edges(links, graph.edge_type, &arguments)
     }
 }

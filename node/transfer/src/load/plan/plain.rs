@@ -1,10 +1,12 @@
 //! Adds plain tables to a plan. These are tables whose headers give no column the role of an id.
 
-use super::{Arguments, Plan};
-use crate::load::error::{LayoutError, LoadError};
+use super::{Plan, Source};
+use crate::load::LoadArgs;
+use crate::load::error::{LayoutError, LoadError, excerpt};
 use crate::load::guess::roles::{self, Roles};
 use crate::load::header;
-use crate::load::layout::Layout;
+use crate::load::ids::Index;
+use crate::load::layout::{Layout, NodeLayout, split_labels};
 use crate::load::missing_nodes::DEFAULT_LABEL;
 use crate::load::table::{Header, Table};
 
@@ -26,7 +28,7 @@ impl Plan {
         mut labels: Vec<String>,
         needs_id: bool,
         first_start: Option<&str>,
-        arguments: &Arguments,
+        arguments: &LoadArgs,
     ) -> Result<(), LoadError> {
         let first = &tables[0];
         let misunderstood = |problem| first.input.misunderstood(problem);
@@ -43,13 +45,7 @@ impl Plan {
         let is_own = |end: &&str| end.split(':').all(|label| labels.iter().any(|own| own == label));
         let space = arguments.roles.end_labels().into_iter().flatten().find(is_own);
         if labels.is_empty() && !header::has_role(&with_roles, "LABEL") {
-            labels.extend(
-                arguments
-                    .node_label
-                    .unwrap_or(DEFAULT_LABEL)
-                    .split(':')
-                    .map(str::to_owned),
-            );
+            labels = split_labels(arguments.node_label.as_deref().unwrap_or(DEFAULT_LABEL));
             self.used.node_label = true;
         }
         self.used.node_roles = true;
@@ -65,24 +61,10 @@ impl Plan {
         &mut self,
         tables: Vec<Table>,
         edge_type: Option<String>,
-        is_edge_list: bool,
-        arguments: &Arguments,
+        arguments: &LoadArgs,
     ) -> Result<(), LoadError> {
         let first = &tables[0];
-        let first_rows = first.first_rows()?;
-        let with = |roles: &Roles| roles.of_edges(&first.header, &first_rows, edge_type.is_none(), is_edge_list);
-        let mut with_roles = with(arguments.roles);
-        // The plan is completed with a guess, so that the error can offer a mapping for all its files.
-        if let Err(problem @ LayoutError::NoEnds { .. }) = with_roles.clone()
-            && !first.header.iter().any(header::is_value)
-            && let Some(Ok(guessed)) = roles::with_likeliest_ends(arguments.roles, &first.header)
-                .as_ref()
-                .map(with)
-        {
-            self.unclear.get_or_insert((first.input.path.clone(), problem));
-            with_roles = Ok(guessed);
-        }
-        let with_roles = with_roles.map_err(|problem| first.input.misunderstood(problem))?;
+        let with_roles = arguments.roles.of_edges(first, edge_type.is_none())?;
         let has_type_column = header::has_role(&with_roles, "TYPE");
         let edge_type = edge_type.or_else(|| (!has_type_column).then(|| DEFAULT_TYPE.to_owned()));
         let spaces = self.end_spaces(first, arguments)?;
@@ -96,7 +78,7 @@ impl Plan {
     }
 
     /// Returns the id spaces of the start and end nodes. A space is named by the label of its nodes.
-    fn end_spaces(&mut self, table: &Table, arguments: &Arguments) -> Result<[String; 2], LoadError> {
+    fn end_spaces(&mut self, table: &Table, arguments: &LoadArgs) -> Result<[String; 2], LoadError> {
         let has_labels = arguments.node_label.is_some() || !self.nodes.is_empty();
         let spaces = match (arguments.roles.end_labels(), table.end_labels) {
             (Some(given), _) => given,
@@ -128,6 +110,29 @@ impl Plan {
         }
     }
 
+    /// Fails if different tables of nodes have the same id, so that `--skip-bad-rows` cannot drop such nodes as duplicates.
+    pub(super) fn refuse_shared_ids(&self) -> Result<(), LoadError> {
+        let nodes = Vec::from_iter(self.nodes.iter().filter(|nodes| !nodes.layout.id.is_empty()));
+        let has_spaces = nodes.iter().any(|nodes| !nodes.layout.space.is_empty());
+        let are_plain = self.is_plain() && !self.tables().any(|table| table.is_edge_list);
+        if !are_plain || has_spaces || nodes.iter().all(|source| are_alike(source, nodes[0])) {
+            return Ok(());
+        }
+        let (mut index, mut owners) = (Index::default(), Vec::new());
+        for source in nodes {
+            let shared = source.table.find(|record| {
+                let id = record.get(source.layout.id[0]).filter(|id| !id.is_empty())?;
+                owners.extend(index.insert("", id).map(|_| source));
+                let owner = owners[index.get("", id)?];
+                (!are_alike(owner, source)).then(|| (excerpt(id), owner.table.name().to_string()))
+            })?;
+            if let Some((id, other)) = shared {
+                return Err(source.table.input.misunderstood(LayoutError::SharedId { id, other }));
+            }
+        }
+        Ok(())
+    }
+
     /// Says which roles the columns have got. An edge list without a header needs no such note.
     fn note_roles(&mut self, table: &Table, with_roles: &Header) {
         const ROLES: [(&str, &str); 5] = [
@@ -147,18 +152,24 @@ impl Plan {
             })
         };
         let roles = Vec::from_iter(table.header.iter().zip(with_roles).filter_map(described));
-        if !roles.is_empty() && (table.has_header || table.edge_list.is_none()) {
+        if !roles.is_empty() && (table.has_header || table.separation.is_none()) {
             self.note(format!("{}: {}", table.name(), roles.join(", ")));
         }
     }
 }
 
+/// Returns whether two files may be parts of one table.
+fn are_alike(one: &Source<NodeLayout>, other: &Source<NodeLayout>) -> bool {
+    one.layout.labels == other.layout.labels && one.table.header == other.table.header
+}
+
 /// Returns the id of the start node in the first row of a table of relationships.
-pub(super) fn first_start(table: &Table, is_edge_list: bool, roles: &Roles) -> Result<Option<String>, LoadError> {
-    let rows = table.first_rows()?;
-    let with_roles = roles.of_edges(&table.header, &rows, false, is_edge_list);
-    let start = with_roles.iter().flatten().position(|column| column == ":START_ID");
-    Ok(start.and_then(|start| Some(rows.first()?.get(start)?.to_owned())))
+pub(super) fn first_start(table: &Table, roles: &Roles) -> Result<Option<String>, LoadError> {
+    let start = roles
+        .of_edges(table, false)?
+        .iter()
+        .position(|column| column == ":START_ID");
+    table.find(|record| record.get(start?).map(str::to_owned))
 }
 
 /// Returns the first column that has a name, or the index of pandas if only that holds the given id.

@@ -1,6 +1,9 @@
-//! CSV files and their mappings.
+//! The values in CSV files.
 
 use super::*;
+
+/// The strings that each writer was given as a list.
+const STRINGS: &str = r#"s=["a","b c","it's","q\"x","x,y","a;b","","NULL"," s ","b\\s","[z]"]"#;
 
 #[tokio::test]
 async fn the_csv_of_pandas_gives_its_values() {
@@ -99,11 +102,12 @@ async fn a_list_is_not_taken_for_one_number() {
         ("v:string[]{brackets:true}", "[('a', 1), ('b', 2)]", "not a flat list"),
         ("v:int[]", "[1 234, 5]", "is not one number"),
     ] {
-        let error = column(header, &[field], "").await.unwrap_err();
-        assert!(error.contains(expected), "{error}");
+        assert_has(&column(header, &[field], "").await.unwrap_err(), expected);
     }
     for (header, field, options, expected) in [
         ("v:int[]", "80,443,636", "--array-delimiter ,", "v=[80,443,636]"),
+        ("v:int[]", "1; 2 ", "", "v=[1,2]"),
+        ("v:string[]", "a; b", "", r#"v=["a"," b"]"#),
         ("v:int[]", "1,000,000;2", "", "v=[1000000,2]"),
         ("v:float[]", "1,5", "--decimal comma", "v=[1.5]"),
     ] {
@@ -169,48 +173,4 @@ async fn the_csv_of_apoc_names_values_in_the_columns_of_the_other_kind() {
     loaded.assert_says(&["f:2: a node has values after the column _start"]);
     let said = load_in(&sample(""), "@apoc.csv").await.unwrap().said;
     assert!(!said.contains("a node has values"), "{said}");
-}
-
-const AIRPORTS: &str = "~id,~label,code:string,runways:int\n1,airport,AMB,2\n";
-const ROUTES: &str = "~id,~from,~to,~label,km:Int\n7,1,1,route,0\n";
-
-#[tokio::test]
-async fn the_header_of_neptune_needs_no_mapping() {
-    let folder = files(&[("airports.csv", AIRPORTS), ("routes.csv", ROUTES)]);
-    let expected = [r#"airport code="AMB" runways=2 ~id="1""#, r#"-route-> km=0 ~id="7""#];
-    assert_eq!(load_in(folder.path(), "@").await.unwrap().graph, expected);
-}
-
-async fn mapped(nodes: &str, routes: &str, options: &str) -> Result<Vec<String>, String> {
-    let mapping = format!(
-        "[[nodes]]\nfile = 'a.csv'\nid = '~id'\n{nodes}\n\
-         [[relationships]]\nfile = 'r.csv'\ntype = 'R'\nstart = ''\nend = ''"
-    );
-    let folder = files(&[("a.csv", AIRPORTS), ("r.csv", routes), ("m", &mapping)]);
-    let loaded = load_in(folder.path(), format!("--mapping @m @ {options}").trim()).await?;
-    Ok(loaded.graph)
-}
-
-#[tokio::test]
-async fn a_type_in_the_header_applies_unless_the_mapping_gives_one() {
-    for (columns, expected) in [
-        ("", r#"code="AMB" runways=2"#),
-        ("columns = { runways = 'float', code = 'ignore' }", "runways=2.0"),
-        (
-            "columns = { 'runways:int' = 'string' }",
-            r#"code="AMB" runways:int="2""#,
-        ),
-    ] {
-        let graph = mapped(columns, ROUTES, "").await.unwrap();
-        assert_eq!(graph[0], format!(r#"{expected} ~id="1" ~label="airport""#));
-        assert_eq!(graph[1], r#"-R-> km=0 ~id="7" ~label="route""#);
-    }
-    let graph = mapped("", ROUTES, "--id-type int").await.unwrap();
-    assert!(graph[0].contains("~id=1 "), "{graph:?}");
-}
-
-#[tokio::test]
-async fn row_numbers_are_not_taken_for_the_starts_of_relationships() {
-    let error = mapped("", ",source,target\n1,1,1\n", "").await.unwrap_err();
-    assert!(error.contains("set start_column and end_column"), "{error}");
 }

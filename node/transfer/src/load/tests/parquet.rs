@@ -69,7 +69,7 @@ async fn the_times_of_polars_pyarrow_duckdb_and_spark_are_kept() {
     let error = load_in(&sample("writers"), "@duckdb-infinity.parquet")
         .await
         .unwrap_err();
-    assert!(error.contains(r#"column "until": the value is infinity"#), "{error}");
+    assert_has(&error, r#"column "until": the value is infinity"#);
 }
 
 #[tokio::test]
@@ -195,5 +195,5 @@ async fn what_a_table_holds_besides_its_parts_is_named() {
 
     let uneven = parts(&["t/a=1/p.parquet", "t/b=1/p.parquet"]);
     let error = load_in(uneven.path(), "--nodes @t").await.unwrap_err();
-    assert!(error.contains("other columns"), "{error}");
+    assert_has(&error, "other columns");
 }

@@ -101,10 +101,9 @@ async fn a_value_that_turns_numbers_or_dates_into_strings_is_named() {
 #[tokio::test]
 async fn short_rows_are_filled_on_request() {
     let table = "id,name,taxon\n1,a,9\n2,b\n";
-    assert!(
-        outcome(table, "@f")
-            .await
-            .contains("f:3: 2 fields where the header has 3 (--fill-short-rows")
+    assert_has(
+        &outcome(table, "@f").await,
+        "f:3: 2 fields where the header has 3 (--fill-short-rows",
     );
     let filled = outcome(table, "@f --fill-short-rows").await;
     assert_eq!(filled, r#"Node id=1 name="a" taxon=9; Node id=2 name="b""#);
@@ -114,14 +113,14 @@ async fn short_rows_are_filled_on_request() {
 async fn each_end_may_have_its_own_table_of_nodes() {
     let tables = [
         ("p", "id,name\n1,Ada\n"),
-        ("m", "id,film\n1,Up\n"),
+        ("m", "key,film\n1,Up\n"),
         ("r", "source,target\n1,1\n"),
     ];
     let command = "--nodes @p=Person --nodes @m=Movie --relationships @r=SAW --start-label Person --end-label";
     let loaded = of_files(&tables, &format!("{command} Movie")).await;
     assert_eq!(loaded.unwrap().ends, ["1>Up"]);
     let refused = of_files(&tables, &format!("{command} Film")).await.unwrap_err();
-    assert!(refused.contains("m: the table has neither the label"), "{refused}");
+    assert_has(&refused, "m: the table has neither the label");
     let tables = [("p", "id:ID\n1\n"), ("r", "1 1\n")];
     let refused = of_files(&tables, "--nodes @p=A --edge-list @r --start-label A --end-label B").await;
     assert!(refused.unwrap_err().contains(":ID(Label)"));
@@ -180,42 +179,18 @@ async fn the_partitions_of_a_text_table_are_its_columns() {
     }
     assert_eq!(of_files(&parts, "@c").await.unwrap().graph.len(), 2);
     let refused = of_files(&parts, "--nodes @long=P").await.unwrap_err();
-    assert!(refused.contains("fields where the header has"), "{refused}");
+    assert_has(&refused, "fields where the header has");
 }
 
 #[tokio::test]
-async fn the_mapping_in_an_error_loads_the_files() {
-    let folder = files(&[
-        ("p.csv", ",id,name\n0,1,Ada\n"),
-        ("m/year=1999/part-0.csv", "id,stars\n1,4.5\n"),
-        ("seen.csv", "times,person_id,movie_id\n2,1,1\n"),
-        ("r.csv", "source,target\n1,1\n"),
-    ]);
-    let (person, movie) = (r#"Person id=1 name="Ada""#, "Movie id=1 stars=4.5 year=1999");
-    for (command, said, expected) in [
-        (
-            "--nodes @p.csv=Person --relationships @seen.csv=R",
-            ["--start-column", "start_column = \"person_id\""],
-            vec![person, "-R-> times=2"],
-        ),
-        (
-            "--nodes @p.csv=Person --nodes @m=Movie --relationships @seen.csv=R",
-            ["start = \"Person\"", "end = \"Movie\""],
-            vec![movie, person, "-R-> times=2"],
-        ),
-        (
-            "--nodes @p.csv=Person --nodes @m=Movie --relationships @r.csv=R",
-            ["the id \"1\" is also in", "id_space = \"Movie\""],
-            vec![movie, person, "-R->"],
-        ),
-    ] {
-        let error = plan_in(folder.path(), command).unwrap_err();
-        assert!(said.iter().all(|text| error.contains(text)), "{error}");
-        let mapping = &error[error.find("[[nodes]]").unwrap()..];
-        fs::write(folder.path().join("mapping.toml"), mapping).unwrap();
-        let loaded = load_in(folder.path(), "--mapping @mapping.toml").await;
-        assert_eq!(loaded.unwrap().graph, expected, "{mapping}");
-    }
+async fn different_tables_of_nodes_must_not_share_an_id() {
+    let tables = [("p", "id\n1\n"), ("m", "id\n2\n"), ("r", "source,target\n1,2\n")];
+    let command = "--nodes @p=Person --nodes @m=Movie --relationships @r";
+    assert_eq!(of_files(&tables, command).await.unwrap().ends, ["1>2"]);
+    let refused = of_files(&tables, &format!("{command} --nodes @m=Book"))
+        .await
+        .unwrap_err();
+    assert_has(&refused, r#"m: the id "2" is also in"#);
 }
 
 #[test]
@@ -310,19 +285,12 @@ async fn a_folder_of_spark_is_one_table() {
     ];
     let loaded = of_files(&parts, "@ --backslash-escapes").await.unwrap();
     assert_eq!(loaded.graph, [r#"Node id="1" s="a \"b\"""#, r#"Node id="x" s="c""#]);
-    assert!(
-        of_files(&parts, "--nodes @=P")
-            .await
-            .unwrap_err()
-            .contains("--backslash-escapes")
+    assert_has(
+        &of_files(&parts, "--nodes @=P").await.unwrap_err(),
+        "--backslash-escapes",
     );
     parts.push(("part-3.csv", "other,columns\n"));
-    assert!(
-        of_files(&parts, "--nodes @=P")
-            .await
-            .unwrap_err()
-            .contains("the same header")
-    );
+    assert_has(&of_files(&parts, "--nodes @=P").await.unwrap_err(), "the same header");
 }
 
 #[tokio::test]
@@ -344,6 +312,7 @@ async fn a_refusal_names_its_cause() {
         ("1\t2\t3\n1\t\t3\n", "--edge-list @f", "f:2: the id is empty"),
         ("New York Oslo {}\n", "--edge-list @f", "f:1: the line is not two ids"),
         ("a,b\n1,2\n", "--relationships @f", "--start-column"),
+        ("age,name\n1,a\n", "@f", "neither :ID nor :START_ID"),
         (":ID\n1\n", "@f --id-column a", "apply only to tables of nodes"),
         (":ID\n1\n", "@f --node-label A", "applies to none"),
         (
@@ -376,7 +345,6 @@ async fn a_refusal_names_its_cause() {
         ("ARROW1\0\0", "@f", "Arrow"),
         ("", "s3://bucket/x.parquet", "only local files"),
     ] {
-        let outcome = outcome(content, command).await;
-        assert!(outcome.contains(expected), "{content:?}: {outcome}");
+        assert_has(&outcome(content, command).await, expected);
     }
 }

@@ -3,7 +3,7 @@
 use super::*;
 
 async fn edge_list(content: &str, options: &str) -> Result<Loaded, String> {
-    text(content, format!("--edge-list @f {options}").trim()).await
+    text(content, &format!("--edge-list @f {options}")).await
 }
 
 #[tokio::test]
@@ -23,7 +23,7 @@ async fn two_kinds_of_nodes_have_their_own_ids() {
         assert_eq!(loaded.ends, ["1>1", "1>2", "2>1"]);
     }
     let refused = edge_list(konect, "--node-label A").await.unwrap_err();
-    assert!(refused.contains("--start-label"), "{refused}");
+    assert_has(&refused, "--start-label");
 }
 
 #[tokio::test]
@@ -32,7 +32,7 @@ async fn an_id_at_both_ends_needs_a_label_if_the_header_may_name_two_kinds() {
         let content = format!("{header}\n1,2\n2,3\n");
         let refused = edge_list(&content, "").await.unwrap_err();
         let options = "add --start-label and --end-label; if they are one kind, add --node-label";
-        assert!(refused.contains(options), "{refused}");
+        assert_has(&refused, options);
         for (options, nodes) in [("--node-label A", 3), ("--start-label A --end-label B", 4)] {
             assert_eq!(edge_list(&content, options).await.unwrap().graph.len(), nodes + 2);
         }
@@ -47,14 +47,8 @@ async fn an_id_at_both_ends_needs_a_label_if_the_header_may_name_two_kinds() {
         "--relationships @a,@b --start-column user --end-column movie --create-missing-nodes",
     ] {
         let refused = of_files(&parts, command).await.unwrap_err();
-        assert!(refused.contains(r#"b: the id "2" occurs in both"#), "{refused}");
+        assert_has(&refused, r#"b: the id "2" occurs in both"#);
     }
-}
-
-#[tokio::test]
-async fn a_later_file_in_utf_16_is_not_misread() {
-    let refused = of_files(&[("a", "1 2\n"), ("b", "2\0 \x003\0")], "--edge-list @a,@b").await;
-    assert!(refused.unwrap_err().contains("--encoding utf-16le"));
 }
 
 #[tokio::test]
@@ -109,10 +103,7 @@ async fn the_ends_are_the_columns_that_leave_no_doubt() {
         "step,type,amount,nameOrig,nameDest\n1,PAYMENT,9.5,C1,M1\n",
     ] {
         let refused = edge_list(content, "").await.unwrap_err();
-        assert!(
-            refused.contains("cannot tell which of the columns"),
-            "{content:?}: {refused}"
-        );
+        assert_has(&refused, "cannot tell which of the columns");
     }
 }
 

@@ -31,6 +31,11 @@ async fn the_gremlin_format_follows_the_rules_of_neptune() {
     let loaded = of_files(&tables, "@").await.unwrap();
     assert_eq!(loaded.graph[2], r#"-edge-> ~id="e1""#);
     assert_eq!(loaded.ends, ["v2>v1"]);
+    let typed = [tables[0], ("r.csv", "~id,~from,~to,~label,km:Int\n7,v1,v1,route,0\n")];
+    assert_eq!(
+        of_files(&typed, "@").await.unwrap().graph[2],
+        r#"-route-> km=0 ~id="7""#
+    );
 }
 
 #[tokio::test]

@@ -77,7 +77,6 @@ async fn other_json_is_refused() {
         ),
         (r#"{"nodes":[{"id":1}]}"#, "--edge-list @f", "load it by itself"),
     ] {
-        let outcome = outcome(content, command).await;
-        assert!(outcome.contains(expected), "{content}: {outcome}");
+        assert_has(&outcome(content, command).await, expected);
     }
 }

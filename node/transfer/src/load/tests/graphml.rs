@@ -35,9 +35,9 @@ async fn options_give_labels_a_type_and_the_name_of_the_id() {
         [r#"id=7 name="x""#]
     );
     let error = text(numbered, "@f --id-property name").await.unwrap_err();
-    assert!(error.contains(r#"would replace the data "name""#), "{error}");
+    assert_has(&error, r#"would replace the data "name""#);
     let error = text(":ID\n1\n", "@f --id-property name").await.unwrap_err();
-    assert!(error.contains("applies only to GraphML"), "{error}");
+    assert_has(&error, "applies only to GraphML");
 }
 
 #[tokio::test]

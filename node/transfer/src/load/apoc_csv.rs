@@ -11,7 +11,7 @@ use super::field::Defaults;
 use super::layout::{Column, EdgeLayout, End, LabelColumn, NodeLayout, Shared};
 use super::table::Header;
 
-const LABEL_SEPARATOR: char = ':';
+pub(super) const LABEL_SEPARATOR: char = ':';
 
 /// Returns the position of the column `_start`, if the header is APOC's.
 pub(super) fn start_column(header: &Header) -> Option<usize> {
@@ -49,5 +49,5 @@ fn properties(header: &Header, columns: Range<usize>) -> Result<Shared, LayoutEr
         let (key, value_type) = typed.unwrap_or((name, ValueType::String));
         Column::new(index, key, (value_type, Defaults::default()))
     };
-    Shared::new(header.len(), columns.map(column).collect(), Vec::new(), LABEL_SEPARATOR)
+    Shared::new(header.len(), columns.map(column).collect(), Vec::new())
 }

@@ -32,7 +32,7 @@ pub(super) enum ColumnUse {
 }
 
 pub(super) struct TypedFile<'a> {
-    table: &'a Table,
+    pub table: &'a Table,
     reader: Box<dyn CellReader>,
     /// The cells of the last row.
     pub cells: Vec<Cell>,

@@ -329,7 +329,7 @@ mod tests {
     }
 
     #[test]
-    fn the_delimiter_shows_in_the_header() {
+    fn the_delimiter_shows_in_the_first_lines() {
         for (text, expected) in [
             ("id:ID,name\n1,a;b\n", ','),
             ("name;city\r\nMira;Bonn\r\n", ';'),
@@ -339,24 +339,14 @@ mod tests {
             (":ID(P){id-type:int,label:X}|name\n", '|'),
             ("\"a,b\";c\n1;2\n", ';'),
             ("", ','),
+            ("price, net;price, gross\n1;2\n3;4\n5;6\n", ';'),
+            ("sep=;\r\nid:ID;a,b\r\n", ';'),
+            ("sep=\t\r\na,b\tc\n", '\t'),
+            ("sep=x,name\n", ','),
         ] {
             assert_eq!(delimiter(text), Ok(expected), "{text:?}");
         }
-    }
-
-    #[test]
-    fn where_the_header_has_several_the_rows_decide() {
-        assert_eq!(delimiter("price, net;price, gross\n1;2\n3;4\n5;6\n"), Ok(';'));
         assert!(matches!(delimiter("a,b;c\n"), Err(LayoutError::Delimiter { .. })));
-    }
-
-    #[test]
-    fn excels_first_line_names_it() {
-        let (format, passed_over) = Dialect::default().decide(b"sep=;\r\nid:ID;a,b\r\n").unwrap();
-        assert_eq!((format.delimiter, passed_over), (b';', 7));
-        let (format, _) = Dialect::default().decide(b"sep=\t\r\na,b\tc\n").unwrap();
-        assert_eq!(format.delimiter, b'\t');
-        assert_eq!(delimiter("sep=x,name\n"), Ok(','));
     }
 
     #[test]

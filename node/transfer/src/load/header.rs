@@ -33,7 +33,6 @@ enum Role {
 pub(super) fn nodes(
     header: &StringRecord,
     mut labels: Vec<String>,
-    array_delimiter: char,
     id_type: Option<&ValueType>,
 ) -> Result<NodeLayout, LayoutError> {
     let roles = roles(header)?;
@@ -55,7 +54,7 @@ pub(super) fn nodes(
         space: id.space,
         labels,
         label_columns: label_columns.collect(),
-        shared: shared(header, &roles, array_delimiter, id_type)?,
+        shared: shared(header, &roles, id_type)?,
     })
 }
 
@@ -85,11 +84,7 @@ pub(super) fn is_value(text: &str) -> bool {
 }
 
 /// Reads the header of a file of relationships, which have `default_type` where a row names none.
-pub(super) fn edges(
-    header: &StringRecord,
-    default_type: Option<String>,
-    array_delimiter: char,
-) -> Result<EdgeLayout, LayoutError> {
+pub(super) fn edges(header: &StringRecord, default_type: Option<String>) -> Result<EdgeLayout, LayoutError> {
     let roles = roles(header)?;
     let misplaced = |role: &Role| matches!(role, Role::Id(..) | Role::Label);
     if let Some(index) = roles.iter().position(misplaced) {
@@ -122,23 +117,19 @@ pub(super) fn edges(
         end,
         type_column,
         default_type,
-        shared: shared(header, &roles, array_delimiter, None)?,
+        shared: shared(header, &roles, None)?,
     })
 }
 
 /// Reads the header of a file of which only the header says what it holds.
-pub(super) fn either(
-    header: &StringRecord,
-    array_delimiter: char,
-    id_type: Option<&ValueType>,
-) -> Result<Layout, LayoutError> {
+pub(super) fn either(header: &StringRecord, id_type: Option<&ValueType>) -> Result<Layout, LayoutError> {
     let roles = roles(header)?;
     let has = |wanted: fn(&Role) -> bool| roles.iter().any(wanted);
     if has(|role| matches!(role, Role::Start(..) | Role::End(..))) {
-        return edges(header, None, array_delimiter).map(Layout::Edges);
+        return edges(header, None).map(Layout::Edges);
     }
     match has(|role| matches!(role, Role::Id(..))) {
-        true => nodes(header, Vec::new(), array_delimiter, id_type).map(Layout::Nodes),
+        true => nodes(header, Vec::new(), id_type).map(Layout::Nodes),
         false => Err(LayoutError::Unclear),
     }
 }
@@ -326,12 +317,7 @@ fn unknown_option(column: &str, option: &str, value: &str) -> LayoutError {
     column_error(column, &format!("{option}:{value} is not understood; {known}"))
 }
 
-fn shared(
-    header: &StringRecord,
-    roles: &[Role],
-    array_delimiter: char,
-    id_type: Option<&ValueType>,
-) -> Result<Shared, LayoutError> {
+fn shared(header: &StringRecord, roles: &[Role], id_type: Option<&ValueType>) -> Result<Shared, LayoutError> {
     let column = |(index, role): (usize, &Role)| match role {
         Role::Property(key, column_type) => Some(Column::new(index, key, column_type.clone())),
         Role::Id(_, key, own_type) => {
@@ -342,7 +328,7 @@ fn shared(
     };
     let properties = roles.iter().enumerate().filter_map(column).collect();
     let unnamed = positions(roles, |role| *role == Role::Unnamed).collect();
-    Shared::new(header.len(), properties, unnamed, array_delimiter)
+    Shared::new(header.len(), properties, unnamed)
 }
 
 fn positions(roles: &[Role], is_wanted: fn(&Role) -> bool) -> impl Iterator<Item = usize> {
@@ -381,10 +367,10 @@ mod tests {
     #[test]
     fn a_first_line_of_values_is_no_header() {
         for text in ["1,Mira", "2020-01-01,x", "1.5", "id,name,_start,_end,_type"] {
-            assert!(nodes(&header(text), vec![], ';', None).is_err(), "{text}");
+            assert!(nodes(&header(text), vec![], None).is_err(), "{text}");
         }
         for text in ["name,1", "country,2010,2011", "2010:int,2011:int"] {
-            assert!(nodes(&header(text), vec![], ';', None).is_ok(), "{text}");
+            assert!(nodes(&header(text), vec![], None).is_ok(), "{text}");
         }
     }
 
@@ -403,7 +389,7 @@ mod tests {
             "id:ID,name,name",
             "id:ID,id",
         ] {
-            assert!(nodes(&header(text), vec![], ';', None).is_err(), "{text}");
+            assert!(nodes(&header(text), vec![], None).is_err(), "{text}");
         }
         for text in [
             ":START_ID,:END_ID",
@@ -411,7 +397,7 @@ mod tests {
             ":START_ID,:END_ID,:TYPE,:LABEL",
             ":START_ID(A),:START_ID(B),:END_ID,:TYPE",
         ] {
-            assert!(edges(&header(text), None, ';').is_err(), "{text}");
+            assert!(edges(&header(text), None).is_err(), "{text}");
         }
     }
 }

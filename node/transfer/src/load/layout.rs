@@ -7,6 +7,7 @@ use csv::StringRecord;
 use kotoba_proto::v1::{CreateEdge, CreateNode, NodeRef};
 use kotoba_proto::value::{Properties, ValueType};
 
+use super::dialect::Format;
 use super::error::{LayoutError, RowError};
 use super::field::brackets::{self, Words};
 use super::field::{Defaults, Notation};
@@ -64,6 +65,7 @@ pub(super) struct Shared {
     pub properties: Vec<Column>,
     /// Columns that have no name, and may hold nothing.
     unnamed: Vec<usize>,
+    /// The plan sets this from the format of the table.
     pub array_delimiter: char,
 }
 
@@ -89,10 +91,10 @@ impl Layout {
         }
     }
 
-    pub(super) fn properties_mut(&mut self) -> &mut Vec<Column> {
+    pub(super) fn shared_mut(&mut self) -> &mut Shared {
         match self {
-            Layout::Nodes(layout) => &mut layout.shared.properties,
-            Layout::Edges(layout) => &mut layout.shared.properties,
+            Layout::Nodes(layout) => &mut layout.shared,
+            Layout::Edges(layout) => &mut layout.shared,
         }
     }
 
@@ -199,6 +201,12 @@ impl EdgeLayout {
         [self.start.columns.as_slice(), &self.end.columns].concat()
     }
 
+    /// Returns the ids of both ends, unless one is missing.
+    pub(super) fn ends(&self, record: &StringRecord, notation: &Notation) -> Option<[String; 2]> {
+        let id = |end: &End| end.id(record).filter(|id| !notation.is_missing(id));
+        Some([id(&self.start)?, id(&self.end)?])
+    }
+
     pub(super) fn joins_nodes(&self, record: &StringRecord, ids: &Ids) -> bool {
         self.start.node(record, ids).is_ok() && self.end.node(record, ids).is_ok()
     }
@@ -233,12 +241,7 @@ impl End {
 
 impl Shared {
     /// Fails where two columns would be one property.
-    pub(super) fn new(
-        width: usize,
-        properties: Vec<Column>,
-        unnamed: Vec<usize>,
-        array_delimiter: char,
-    ) -> Result<Self, LayoutError> {
+    pub(super) fn new(width: usize, properties: Vec<Column>, unnamed: Vec<usize>) -> Result<Self, LayoutError> {
         let mut keys = BTreeSet::new();
         match properties.iter().find(|column| !keys.insert(&column.key)) {
             Some(column) => Err(LayoutError::SameName(column.key.clone())),
@@ -246,7 +249,7 @@ impl Shared {
                 width,
                 properties,
                 unnamed,
-                array_delimiter,
+                array_delimiter: Format::default().array_delimiter,
             }),
         }
     }

@@ -102,7 +102,7 @@ enum ColumnName {
 }
 
 impl NodeFile {
-    pub(super) fn layout(&self, header: &StringRecord, array_delimiter: char) -> Result<NodeLayout, LayoutError> {
+    pub(super) fn layout(&self, header: &StringRecord) -> Result<NodeLayout, LayoutError> {
         let find = |name: &Option<String>| name.as_ref().map(|name| position(header, name)).transpose();
         let label_column = find(&self.label_column)?.map(|index| LabelColumn {
             index,
@@ -114,7 +114,7 @@ impl NodeFile {
             space: self.id_space.clone().unwrap_or_else(default_space),
             labels: self.labels.clone(),
             label_columns: label_column.into_iter().collect(),
-            shared: shared(header, &[], &self.columns, array_delimiter)?,
+            shared: shared(header, &[], &self.columns)?,
         })
     }
 
@@ -131,7 +131,7 @@ impl NodeFile {
 }
 
 impl EdgeFile {
-    pub(super) fn layout(&self, header: &StringRecord, array_delimiter: char) -> Result<EdgeLayout, LayoutError> {
+    pub(super) fn layout(&self, header: &StringRecord) -> Result<EdgeLayout, LayoutError> {
         if self.r#type.is_none() && self.type_column.is_none() {
             return Err(LayoutError::NoTypeInMapping);
         }
@@ -152,7 +152,7 @@ impl EdgeFile {
             end: End::new(vec![end], &self.end, &self.end_prefix),
             type_column,
             default_type: self.r#type.clone(),
-            shared: shared(header, &taken, &self.columns, array_delimiter)?,
+            shared: shared(header, &taken, &self.columns)?,
         })
     }
 }
@@ -173,12 +173,7 @@ fn end_position(header: &StringRecord, column: &ColumnName) -> Result<usize, Lay
 /// Makes properties of all columns but the `taken` ones. A type for a column that is not there is a mistake.
 ///
 /// If the mapping gives a type for the whole of `dc:date`, then that is the name of the property.
-fn shared(
-    header: &StringRecord,
-    taken: &[usize],
-    types: &BTreeMap<String, String>,
-    array_delimiter: char,
-) -> Result<Shared, LayoutError> {
+fn shared(header: &StringRecord, taken: &[usize], types: &BTreeMap<String, String>) -> Result<Shared, LayoutError> {
     for name in types.keys() {
         position(header, name)?;
     }
@@ -204,7 +199,7 @@ fn shared(
         }
         properties.push(Column::new(index, key, column_type(key, name)?));
     }
-    Shared::new(header.len(), properties, unnamed, array_delimiter)
+    Shared::new(header.len(), properties, unnamed)
 }
 
 /// Finds a column by its whole name, or by its name without the type.

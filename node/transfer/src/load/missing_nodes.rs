@@ -12,7 +12,7 @@ use super::error::{LayoutError, LoadError, RowError, excerpt};
 use super::field::is_usual_null;
 use super::guess::ends;
 use super::ids::{self, Index};
-use super::layout::{Column, EdgeLayout, End, NodeLayout, split_labels};
+use super::layout::{Column, EdgeLayout, NodeLayout, split_labels};
 use super::plan::{Plan, Source};
 use super::table::Table;
 use super::{LoadArgs, header};
@@ -155,9 +155,8 @@ fn type_of_ids(sources: &[Source<EdgeLayout>], space: &str, notes: &mut Vec<Stri
     let mut first_string = None;
     for Source { table, layout } in sources {
         table.scan(|record| {
-            let id = |end: &End| end.id(record).filter(|id| !table.notation.is_missing(id));
             // The load reports a row that lacks an end.
-            let (Some(start), Some(end)) = (id(&layout.start), id(&layout.end)) else {
+            let Some([start, end]) = layout.ends(record, &table.notation) else {
                 return true;
             };
             let ends = [(&layout.start.space, start), (&layout.end.space, end)];

@@ -1,7 +1,7 @@
 //! Which files a load reads, in which order, and what each holds. All headers are read before anything is sent.
 
 mod arguments;
-mod node_link;
+mod graphs;
 mod plain;
 
 use std::path::Path;
@@ -10,9 +10,8 @@ use encoding_rs::Encoding;
 use kotoba_proto::value::ValueType;
 
 use self::arguments::{split_argument, unless_alone};
-use self::node_link::NodeLink;
 use super::dialect::{Dialect, Spaces};
-use super::document::{Document, Syntax, graphml};
+use super::document::{Document, Syntax};
 use super::error::{LayoutError, LoadError};
 use super::file_kind::{FileKind, recognise};
 use super::input::Input;
@@ -25,25 +24,6 @@ use super::table::{Header, Table};
 use super::{LoadArgs, apoc_csv, edge_list, files, guess, header, survey};
 
 const KEEPS_TYPES: &str = "`kotoba migrate` keeps all types of a running Neo4j";
-
-/// Which columns without a declared type get a guessed one.
-#[derive(Clone, Copy, PartialEq)]
-enum TypeGuess {
-    None,
-    /// The user has given the type of the ids.
-    ExceptIds,
-    All,
-}
-
-impl LoadArgs {
-    fn type_guess(&self, is_plain: bool) -> TypeGuess {
-        match self.dialect.id_type {
-            _ if !is_plain && !self.roles.guess_types => TypeGuess::None,
-            Some(_) => TypeGuess::ExceptIds,
-            None => TypeGuess::All,
-        }
-    }
-}
 
 /// One file and the meaning of its columns.
 #[derive(Clone, Debug)]
@@ -59,6 +39,8 @@ pub(super) struct Plan {
     pub edges: Vec<Source<EdgeLayout>>,
     pub missing_nodes: MissingNodes,
     pub used: plain::Used,
+    /// The files of GraphML and node-link JSON. They are added last, when all their labels and types are known.
+    pub graphs: Vec<graphs::Graph>,
     /// A document with both kinds of entity is in both lists.
     pub node_documents: Vec<Document>,
     pub edge_documents: Vec<Document>,
@@ -70,26 +52,22 @@ impl Plan {
     /// Plans the files of a command line without a mapping.
     pub(super) fn of_arguments(arguments: &LoadArgs) -> Result<Self, LoadError> {
         let LoadArgs { dialect, roles, .. } = arguments;
+        let id_type = dialect.id_type.as_ref();
         let mut plan = Plan::default();
-        let (mut nodes, mut edges, mut graphs) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut nodes, mut edges) = (Vec::new(), Vec::new());
         for argument in &arguments.nodes {
             let (name, labels) = split_argument(argument);
             let labels = labels.map(split_labels).unwrap_or_default();
             let inputs = plan.named_inputs(name)?;
-            if let Some(graph) = NodeLink::entry(&mut graphs, &inputs, dialect)? {
-                graph.labels.extend(labels);
-            } else if !plan.add_graphml(&inputs, dialect, |options| options.labels.extend(labels.clone()))? {
+            if !plan.name_graphs(&inputs, dialect, &labels, None)? {
                 nodes.push((name, Table::of(inputs, None, dialect)?, labels));
             }
         }
         for argument in &arguments.relationships {
             let (name, edge_type) = split_argument(argument);
-            let edge_type = edge_type.map(str::to_owned);
             let inputs = plan.named_inputs(name)?;
-            if let Some(graph) = NodeLink::entry(&mut graphs, &inputs, dialect)? {
-                graph.edge_type = edge_type;
-            } else if !plan.add_graphml(&inputs, dialect, |options| options.edge_type.clone_from(&edge_type))? {
-                edges.push((Table::of(inputs, None, dialect)?, edge_type));
+            if !plan.name_graphs(&inputs, dialect, &[], edge_type)? {
+                edges.push((Table::of(inputs, None, dialect)?, edge_type.map(str::to_owned)));
             }
         }
         for argument in &arguments.edge_list {
@@ -112,21 +90,17 @@ impl Plan {
                 plan.add_plain_nodes(tables, labels, needs_ids, first_start.as_deref(), arguments)?;
                 continue;
             }
-            plan.add(tables, arguments.type_guess(false), |header, separator| {
-                header::nodes(header, labels, separator, dialect.id_type.as_ref()).map(Layout::Nodes)
+            plan.add(tables, roles.guess_types, |header| {
+                header::nodes(header, labels, id_type).map(Layout::Nodes)
             })?;
             plan.note_without_id(name);
-        }
-        for graph in graphs {
-            plan.add_node_link(graph, arguments)?;
         }
         for (tables, edge_type) in edges {
             if is_plain(&tables) {
                 plan.add_plain_edges(tables, edge_type, arguments)?;
             } else {
-                plan.add(tables, arguments.type_guess(false), |header, separator| {
-                    header::edges(header, edge_type, separator).map(Layout::Edges)
-                })?;
+                let layout = |header: &Header| header::edges(header, edge_type).map(Layout::Edges);
+                plan.add(tables, roles.guess_types, layout)?;
             }
         }
         match &arguments.dir {
@@ -137,9 +111,10 @@ impl Plan {
             }
             None => {}
         }
+        plan.add_graphs(arguments)?;
         plan.refuse_nodes_of_neither_end()?;
         plan.refuse_shared_ids()?;
-        if dialect.id_type != Some(ValueType::String) && plan.is_plain() && guess::whole_ids::apply(&mut plan)? {
+        if id_type != Some(&ValueType::String) && plan.is_plain() && guess::whole_ids::apply(&mut plan)? {
             plan.note("ids such as 7.0 are read as integers, unless you add --id-type string".to_owned());
         }
         Ok(plan)
@@ -182,12 +157,12 @@ impl Plan {
 
     /// Adds a file of any format.
     fn add_file(&mut self, input: Input, arguments: &LoadArgs) -> Result<(), LoadError> {
-        match recognise(&input, arguments.dialect.encoding)? {
+        let dialect = &arguments.dialect;
+        match recognise(&input, dialect.encoding)? {
             FileKind::Csv | FileKind::Parquet | FileKind::Json(_) => self.add_tables(vec![input], arguments),
-            FileKind::NodeLink => self.add_node_link(NodeLink::new(input), arguments),
-            FileKind::ApocJson => self.add_document(input, Syntax::ApocJson, None, &arguments.dialect),
-            FileKind::Exported => self.add_document(input, Syntax::Exported, None, &arguments.dialect),
-            FileKind::GraphMl(_) => self.add_graphml(&[input], &arguments.dialect, |_| {}).map(drop),
+            FileKind::ApocJson => self.add_document(input, Syntax::ApocJson, None, dialect),
+            FileKind::Exported => self.add_document(input, Syntax::Exported, None, dialect),
+            FileKind::GraphMl(_) | FileKind::NodeLink => self.name_graphs(&[input], dialect, &[], None).map(drop),
         }
     }
 
@@ -220,47 +195,6 @@ impl Plan {
         Ok(())
     }
 
-    /// Adds whole graphs, and changes their options. Returns false, and adds nothing, unless all files are GraphML.
-    ///
-    /// A file is loaded once, even if both `--nodes` and `--relationships` name it.
-    fn add_graphml(
-        &mut self,
-        inputs: &[Input],
-        dialect: &Dialect,
-        change: impl Fn(&mut graphml::Options),
-    ) -> Result<bool, LoadError> {
-        let mut encodings = Vec::new();
-        for input in inputs {
-            let FileKind::GraphMl(declared) = recognise(input, dialect.encoding)? else {
-                return Ok(false);
-            };
-            encodings.push(declared);
-        }
-        for (input, declared) in inputs.iter().zip(encodings) {
-            if !self
-                .node_documents
-                .iter()
-                .any(|document| document.input.is_at(&input.path))
-            {
-                let options = graphml::Options {
-                    has_json_lists: dialect.json_lists,
-                    id_property: dialect.id_property.clone(),
-                    id_type: dialect.id_type.clone(),
-                    ..graphml::Options::default()
-                };
-                self.add_document(input.clone(), Syntax::GraphMl(options), declared, dialect)?;
-            }
-            for document in self.node_documents.iter_mut().chain(&mut self.edge_documents) {
-                if document.input.is_at(&input.path)
-                    && let Syntax::GraphMl(options) = &mut document.syntax
-                {
-                    change(options);
-                }
-            }
-        }
-        Ok(!inputs.is_empty())
-    }
-
     /// Adds files whose one header says what they hold.
     fn add_tables(&mut self, inputs: Vec<Input>, arguments: &LoadArgs) -> Result<(), LoadError> {
         let LoadArgs { dialect, roles, .. } = arguments;
@@ -273,9 +207,8 @@ impl Plan {
             if is_plain(&tables) && roles.has_id(&first.header) {
                 return self.add_plain_nodes(tables, Vec::new(), true, None, arguments);
             }
-            return self.add(tables, arguments.type_guess(false), |header, separator| {
-                header::either(header, separator, dialect.id_type.as_ref())
-            });
+            let layout = |header: &Header| header::either(header, dialect.id_type.as_ref());
+            return self.add(tables, roles.guess_types, layout);
         };
         let layouts = apoc_csv::layouts(&first.header, column);
         let (nodes, edges) = layouts.map_err(|problem| first.input.misunderstood(problem))?;
@@ -287,8 +220,9 @@ impl Plan {
             let mut tables = tables.clone();
             for table in &mut tables {
                 table.filter = Some(RowFilter { column, is_empty });
+                table.format.array_delimiter = apoc_csv::LABEL_SEPARATOR;
             }
-            self.add(tables, arguments.type_guess(false), |_, _| Ok(layout))?;
+            self.add(tables, roles.guess_types, |_| Ok(layout))?;
         }
         Ok(())
     }
@@ -329,30 +263,21 @@ impl Plan {
         let mut plan = Plan::default();
         for file in &described.nodes {
             let tables = tables(&mut plan, &file.file, &file.header)?;
-            plan.add_mapped(tables, |header, separator| {
-                let file = file.with_id_type(header, dialect.id_type.as_ref());
-                file.layout(header, separator).map(Layout::Nodes)
-            })?;
+            let file = file.with_id_type(&tables[0].header, dialect.id_type.as_ref());
+            let layout = file.layout(&tables[0].header).map(Layout::Nodes);
+            plan.add_mapped(tables, layout)?;
         }
         for file in &described.relationships {
             let tables = tables(&mut plan, &file.file, &file.header)?;
-            plan.add_mapped(tables, |header, separator| {
-                file.layout(header, separator).map(Layout::Edges)
-            })?;
+            let layout = file.layout(&tables[0].header).map(Layout::Edges);
+            plan.add_mapped(tables, layout)?;
         }
         Ok(plan)
     }
 
     /// Adds files that a mapping describes, and says which of their columns have a type in the header.
-    fn add_mapped(
-        &mut self,
-        tables: Vec<Table>,
-        layout: impl FnOnce(&Header, char) -> Result<Layout, LayoutError>,
-    ) -> Result<(), LoadError> {
-        let Some(first) = tables.first() else {
-            return Ok(());
-        };
-        let layout = layout(&first.header, first.format.array_delimiter);
+    fn add_mapped(&mut self, tables: Vec<Table>, layout: Result<Layout, LayoutError>) -> Result<(), LoadError> {
+        let first = &tables[0];
         let columns = layout.iter().flat_map(|layout| &layout.shared().properties);
         let typed = columns.filter(|column| column.key != first.header[column.index]);
         let typed = Vec::from_iter(typed.map(|column| &first.header[column.index]));
@@ -363,7 +288,7 @@ impl Plan {
                 typed.join(", ")
             ));
         }
-        self.add(tables, TypeGuess::None, |_, _| layout)
+        self.add(tables, false, |_| layout)
     }
 
     pub(super) fn tables(&self) -> impl Iterator<Item = &Table> {
@@ -401,23 +326,22 @@ impl Plan {
     fn add(
         &mut self,
         mut tables: Vec<Table>,
-        guess: TypeGuess,
-        layout: impl FnOnce(&Header, char) -> Result<Layout, LayoutError>,
+        guesses_types: bool,
+        layout: impl FnOnce(&Header) -> Result<Layout, LayoutError>,
     ) -> Result<(), LoadError> {
         let Some(first) = tables.first() else {
             return Ok(());
         };
-        let layout = layout(&first.header, first.format.array_delimiter);
-        let mut layout = layout.map_err(|problem| first.input.misunderstood(problem))?;
+        let mut layout = layout(&first.header).map_err(|problem| first.input.misunderstood(problem))?;
+        layout.shared_mut().array_delimiter = first.format.array_delimiter;
         self.note_unused_partitions(first);
         let name = first.name();
-        for note in survey::complete(&mut tables, &mut layout)? {
-            self.note(format!("{name}: {note}"));
+        let mut notes = survey::complete(&mut tables, &mut layout)?;
+        if guesses_types {
+            notes.extend(guess::types::apply(&mut tables, &mut layout)?);
         }
-        if guess != TypeGuess::None {
-            for note in guess::types::apply(&mut tables, &mut layout, guess == TypeGuess::ExceptIds)? {
-                self.note(format!("{name}: {note}"));
-            }
+        for note in notes {
+            self.note(format!("{name}: {note}"));
         }
         let strings = layout.string_columns();
         for mut table in tables {

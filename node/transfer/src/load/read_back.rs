@@ -3,7 +3,6 @@
 use csv::StringRecord;
 use kotoba_proto::v1::Value;
 
-use super::dialect::Format;
 use super::field::Notation;
 pub(crate) use super::field::TaggedType;
 pub(crate) use super::field::typed_json::{TYPE_KEY, VALUE_KEY};
@@ -26,7 +25,7 @@ pub(crate) fn value(column_type: &str, text: &str, separator: char) -> Option<Va
 /// The key of the property that a column of a header names; none where it names no property, or runs into the next column.
 pub(crate) fn key(column: &str) -> Option<String> {
     let header = table::join_options(&StringRecord::from(vec![column, ":ID"]));
-    let layout = header::nodes(&header, Vec::new(), Format::default().array_delimiter, None).ok()?;
+    let layout = header::nodes(&header, Vec::new(), None).ok()?;
     let property = layout.shared.properties.into_iter().next()?;
     (header.len() == 2).then_some(property.key)
 }

@@ -10,7 +10,6 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use csv::StringRecord;
 use kotoba_proto::cluster::slot_of_entity;
 use kotoba_proto::v1::{CreateEdge, CreateNode, NodeRef, Operation, node_ref};
-use kotoba_proto::value::Properties;
 use kotoba_state::placement;
 use prost::Message;
 use tokio::sync::mpsc;
@@ -20,7 +19,8 @@ use super::document::{Document, Entity};
 use super::error::{BadRow, LayoutError, LoadError, Place, RowError};
 use super::field::is_usual_null;
 use super::ids::{Ids, Index, Ordinal};
-use super::layout::{EdgeLayout, End};
+use super::layout::EdgeLayout;
+use super::limits;
 use super::missing_nodes::MissingNodes;
 use super::plan::{Plan, Source};
 use super::remarks::Remarks;
@@ -28,7 +28,6 @@ use super::rows::{FileRows, ReadRow};
 use super::sender::Kind;
 use super::sort::BucketSort;
 use super::table::Table;
-use super::{limits, maps};
 use kotoba_import::rows::Next;
 
 /// Relationships beyond this are sorted in a temporary file.
@@ -96,10 +95,8 @@ impl Phase {
             let parse = |record: &StringRecord, rows: &mut FileRows, remarks: &mut Remarks| {
                 rows.check(record, &layout.id)?;
                 let mut row = layout.row(record, &table.notation)?;
-                rows.complete(&layout.shared, record, &mut row.operation.properties)?;
-                handle_maps(table, &mut row.operation.properties, remarks)?;
-                rows.remark_on(&layout.shared, record, &table.notation, remarks);
-                rows.remark_on_labels(&layout.label_columns, record, layout.shared.array_delimiter, remarks);
+                rows.complete(&layout.shared, record, &mut row.operation.properties, remarks)?;
+                rows.remark_on_labels(layout, record, remarks);
                 node(row.operation, &layout.space, row.id.as_deref(), &mut index)
             };
             self.file(table, parse, take)?;
@@ -123,7 +120,7 @@ impl Phase {
     /// Adds the ends of the relationships in a file that the index lacks. A bad row gets no nodes.
     fn missing_nodes(
         &mut self,
-        Source { table, layout }: &Source<EdgeLayout>,
+        source @ Source { table, layout }: &Source<EdgeLayout>,
         missing: &MissingNodes,
         index: &mut Index,
     ) -> Result<(), LoadError> {
@@ -132,7 +129,7 @@ impl Phase {
             if row == Err(RowError::Header) {
                 continue;
             }
-            let ends = row.and_then(|()| ends_of(table, layout, &record, &rows));
+            let ends = row.and_then(|()| ends_of(source, &record, &rows));
             let place = || Place {
                 file: file.clone(),
                 line,
@@ -140,9 +137,7 @@ impl Phase {
             let ends = match ends {
                 Ok(ends) => ends,
                 // The load stops here, so that the corrected row changes no batch that was already created.
-                Err(problem) if self.bad_rows.allowed == 0 => {
-                    return self.bad_row(place(), problem);
-                }
+                Err(problem) if self.bad_rows.allowed == 0 => return self.bad_row(place(), problem),
                 // The row is reported with the relationships.
                 Err(_) => continue,
             };
@@ -187,9 +182,7 @@ impl Phase {
             let parse = |record: &StringRecord, rows: &mut FileRows, remarks: &mut Remarks| {
                 check_ends(layout, record, rows)?;
                 let mut operation = layout.row(record, &table.notation, ids)?;
-                rows.complete(&layout.shared, record, &mut operation.properties)?;
-                handle_maps(table, &mut operation.properties, remarks)?;
-                rows.remark_on(&layout.shared, record, &table.notation, remarks);
+                rows.complete(&layout.shared, record, &mut operation.properties, remarks)?;
                 edge(operation, partitions)
             };
             self.file(table, parse, |phase, parsed, place| {
@@ -358,37 +351,17 @@ fn next_row(table: &Table, rows: &mut FileRows, record: &mut StringRecord) -> Re
 }
 
 /// Returns the ids of both ends, if the row can be loaded.
-fn ends_of(
-    table: &Table,
-    layout: &EdgeLayout,
-    record: &StringRecord,
-    rows: &FileRows,
-) -> Result<[String; 2], RowError> {
+fn ends_of(source: &Source<EdgeLayout>, record: &StringRecord, rows: &FileRows) -> Result<[String; 2], RowError> {
+    let Source { table, layout } = source;
     check_ends(layout, record, rows)?;
     layout.shared.properties(record, &table.notation)?;
     layout.edge_type(record)?;
-    let id = |end: &End| {
-        end.id(record)
-            .filter(|id| !table.notation.is_missing(id))
-            .ok_or(RowError::EmptyId)
-    };
-    Ok([id(&layout.start)?, id(&layout.end)?])
+    layout.ends(record, &table.notation).ok_or(RowError::EmptyId)
 }
 
 fn check_ends(layout: &EdgeLayout, record: &StringRecord, rows: &FileRows) -> Result<(), RowError> {
     rows.check(record, &layout.start.columns)?;
     rows.check(record, &layout.end.columns)
-}
-
-/// Flattens the maps of a row if the user wants that, and warns of those that remain.
-fn handle_maps(table: &Table, properties: &mut Properties, remarks: &mut Remarks) -> Result<(), RowError> {
-    if table.has_typed_values() {
-        if table.flattens {
-            maps::flatten(properties)?;
-        }
-        maps::remark_on(properties, remarks);
-    }
-    Ok(())
 }
 
 /// A first line that joins two nodes is a relationship, which would be lost as a header.

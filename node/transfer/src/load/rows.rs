@@ -13,7 +13,8 @@ use super::dialect::Spaces;
 use super::edits::has_spaces;
 use super::error::RowError;
 use super::field::{Notation, warning};
-use super::layout::{Column, LabelColumn, Shared};
+use super::layout::{Column, LabelColumn, NodeLayout, Shared};
+use super::maps;
 use super::remarks::Remarks;
 use super::table::Table;
 
@@ -88,18 +89,6 @@ impl TextFile<'_> {
         let quotes_all = || self.table.filter.is_some() || self.table.may_quote_all && is_row_quoted();
         self.was_quoted(column.index) && (column.defaults.is_verbatim || is_string && !quotes_all())
     }
-
-    /// Returns a warning about the quotes or the spaces of a string in the last row.
-    fn warning(&self, column: &Column, text: &str) -> Option<&'static str> {
-        if !self.was_quoted(column.index) {
-            let is_unasked = self.table.format.spaces == Spaces::KeptInStrings && has_spaces(text);
-            return is_unasked.then_some("the spaces around strings are kept unless you add --trim-strings");
-        }
-        let is_as_meant = text.is_empty() && (self.has_empty_value(column) || self.table.notation.has_empty_null());
-        // The plan has a note about the empty strings of APOC.
-        let is_of_apoc = self.table.filter.is_some();
-        warning::about_quoted(text).filter(|_| !is_as_meant && !is_of_apoc)
-    }
 }
 
 impl FileRows<'_> {
@@ -140,52 +129,54 @@ impl FileRows<'_> {
         Ok(())
     }
 
-    /// Warns of the properties of the last row that may not be loaded as their writer meant them.
-    pub(super) fn remark_on(&self, shared: &Shared, record: &StringRecord, notation: &Notation, remarks: &mut Remarks) {
-        if let FileRows::Text(file) = self
-            && let Some(filter) = file.table.filter
-            && filter.has_values_of_other_kind(record)
-        {
-            remarks.add("a node has values after the column _start, or a relationship before it; these are left out");
+    /// Returns a warning about the quotes or the spaces of a string in the last row.
+    fn warning(&self, column: &Column, text: &str) -> Option<&'static str> {
+        let file = match self {
+            FileRows::Text(file) if column.value_type == ValueType::String && !column.defaults.is_verbatim => file,
+            FileRows::Text(_) | FileRows::Typed(_) => return None,
+        };
+        if !file.was_quoted(column.index) {
+            let is_unasked = file.table.format.spaces == Spaces::KeptInStrings && has_spaces(text);
+            return is_unasked.then_some("the spaces around strings are kept unless you add --trim-strings");
         }
-        for column in &shared.properties {
-            let text = &record[column.index];
-            let is_string = column.value_type == ValueType::String && !column.defaults.is_verbatim;
-            let warning = notation
-                .warning(&column.value_type, &column.defaults, text)
-                .or_else(|| match self {
-                    FileRows::Text(file) if is_string => file.warning(column, text),
-                    FileRows::Text(_) | FileRows::Typed(_) => None,
-                });
-            if let Some(warning) = warning {
-                remarks.add_about("column", &column.key, warning);
-            }
-        }
+        let is_as_meant = text.is_empty() && (file.has_empty_value(column) || file.table.notation.has_empty_null());
+        // The plan has a note about the empty strings of APOC.
+        let is_of_apoc = file.table.filter.is_some();
+        warning::about_quoted(text).filter(|_| !is_as_meant && !is_of_apoc)
     }
 
     /// Warns if a field of the last row is not taken as one label, although it has no separator.
-    pub(super) fn remark_on_labels(
-        &self,
-        columns: &[LabelColumn],
-        record: &StringRecord,
-        separator: char,
-        remarks: &mut Remarks,
-    ) {
+    pub(super) fn remark_on_labels(&self, layout: &NodeLayout, record: &StringRecord, remarks: &mut Remarks) {
+        let (columns, separator) = (&layout.label_columns, layout.shared.array_delimiter);
         let has_other_form = |column: &LabelColumn| column.in_other_form(&record[column.index], separator).is_some();
         if matches!(self, FileRows::Text(_)) && columns.iter().any(has_other_form) {
             remarks.add("a field of labels that begins with a colon, or is in brackets, is read as a list of labels");
         }
     }
 
-    /// Adds the properties of the last row that its texts do not give: empty values, and the typed values of Parquet.
+    /// Adds the properties of the last row that its texts do not give: empty values, and typed values.
+    ///
+    /// Warns of those that may not be loaded as their writer meant them.
     pub(super) fn complete(
         &mut self,
         shared: &Shared,
         record: &StringRecord,
         properties: &mut Properties,
+        remarks: &mut Remarks,
     ) -> Result<(), RowError> {
+        let (FileRows::Text(TextFile { table, .. }) | FileRows::Typed(TypedFile { table, .. })) = *self;
+        if table
+            .filter
+            .is_some_and(|filter| filter.has_values_of_other_kind(record))
+        {
+            remarks.add("a node has values after the column _start, or a relationship before it; these are left out");
+        }
         for column in &shared.properties {
             let text = &record[column.index];
+            let warning = table.notation.warning(&column.value_type, &column.defaults, text);
+            if let Some(warning) = warning.or_else(|| self.warning(column, text)) {
+                remarks.add_about("column", &column.key, warning);
+            }
             let value = match self {
                 FileRows::Text(file) if text.is_empty() && file.has_empty_value(column) => {
                     let empty =
@@ -203,6 +194,12 @@ impl FileRows<'_> {
                 problem,
             })?;
             properties.extend(value.map(|value| (column.key.clone(), value)));
+        }
+        if table.has_typed_values() {
+            if table.flattens {
+                maps::flatten(properties)?;
+            }
+            maps::remark_on(properties, remarks);
         }
         Ok(())
     }

@@ -30,7 +30,7 @@ pub(super) fn complete(tables: &mut [Table], layout: &mut Layout) -> Result<Vec<
     let id_columns = layout.id_columns();
     let id_uses = id_columns.iter().map(|index| (*index, ColumnUse::Id));
     set_uses(tables, uses.clone().into_iter().chain(id_uses).collect());
-    neptune::widen_dates(tables, layout.properties_mut())?;
+    neptune::widen_dates(tables, &mut layout.shared_mut().properties)?;
 
     let mut notation = tables[0].notation.clone();
     let mut forms = vec![Forms::default(); layout.shared().properties.len()];
@@ -58,7 +58,7 @@ pub(super) fn complete(tables: &mut [Table], layout: &mut Layout) -> Result<Vec<
     set_uses(tables, uses);
 
     let mut json_lists = BTreeSet::new();
-    for (column, forms) in layout.properties_mut().iter_mut().zip(forms) {
+    for (column, forms) in layout.shared_mut().properties.iter_mut().zip(forms) {
         let are_all_lists = forms.evident_lists > 0 && forms.others == 0;
         if are_all_lists && column.value_type == ValueType::String {
             json_lists.insert(column.key.clone());
@@ -113,7 +113,7 @@ fn set_uses(tables: &mut [Table], uses: BTreeMap<usize, ColumnUse>) {
 fn apply_metadata(table: &Table, columns: &Columns, layout: &mut Layout) -> Vec<String> {
     let mut notes = Vec::new();
     let ids = layout.id_columns();
-    layout.properties_mut().retain(|column| {
+    layout.shared_mut().properties.retain(|column| {
         // The user wants a column that has a role, another name or a type.
         let is_wanted = ids.contains(&column.index)
             || column.key != columns.names[column.index]

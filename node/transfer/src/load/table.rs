@@ -61,6 +61,8 @@ pub(super) struct Table {
     pub may_quote_all: bool,
     /// True if each entry of a map becomes a property.
     pub flattens: bool,
+    /// True if the user has given the type of the ids.
+    pub has_id_type: bool,
     /// True for the first of the files that share a header.
     pub is_first: bool,
     pub encoding: Option<&'static Encoding>,
@@ -178,6 +180,7 @@ impl Table {
             },
             may_quote_all: true,
             flattens: dialect.flatten,
+            has_id_type: dialect.id_type.is_some(),
             is_first: true,
             encoding: dialect.encoding,
         }

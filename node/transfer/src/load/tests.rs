@@ -14,13 +14,11 @@ mod tables;
 
 use std::fs;
 use std::sync::Mutex;
-use std::time::Duration;
 
 use kotoba_proto::v1::value::Kind;
-use kotoba_proto::v1::{CreateEdge, CreateNode, Operation, Value, node_ref, operation};
+use kotoba_proto::v1::{CreateEdge, CreateNode, Operation, Value, operation};
 use kotoba_proto::value::{Properties, to_json};
 use kotoba_proto::{ClusterError, RequestNumber};
-use kotoba_terminal::pace::Pace;
 use tempfile::TempDir;
 
 use super::sink::Answer;
@@ -53,14 +51,6 @@ impl Sink for &Memory {
 }
 
 impl Memory {
-    fn nodes(&self) -> Vec<CreateNode> {
-        self.nodes.lock().unwrap().clone()
-    }
-
-    fn edges(&self) -> Vec<CreateEdge> {
-        self.edges.lock().unwrap().clone()
-    }
-
     fn is_to_fail(&self, operation: &Operation) -> bool {
         let Some(operation::Kind::CreateNode(node)) = &operation.kind else {
             return false;
@@ -83,22 +73,6 @@ impl Memory {
             other => panic!("a load only creates, but sent {other:?}"),
         }
     }
-
-    /// The node that an edge's end names.
-    fn node(&self, end: &Option<kotoba_proto::v1::NodeRef>) -> CreateNode {
-        match end.as_ref().and_then(|end| end.kind.as_ref()) {
-            Some(node_ref::Kind::Id(id)) => self.nodes.lock().unwrap()[*id as usize].clone(),
-            other => panic!("a load names nodes by id, not {other:?}"),
-        }
-    }
-}
-
-fn pipeline<S>(sink: S, batch: usize, allowed_bad_rows: u64) -> Pipeline<S> {
-    let mut pipeline = Pipeline::new(sink, 4, None, Progress::silent());
-    pipeline.sender.pace = Pace::new(4, Duration::ZERO);
-    pipeline.batch = batch;
-    pipeline.bad_rows = BadRows::allowing(allowed_bad_rows);
-    pipeline
 }
 
 pub(super) fn files(files: &[(&str, &str)]) -> TempDir {
@@ -143,6 +117,7 @@ struct Loaded {
     /// This has the notes and the warnings.
     said: String,
     nodes: Vec<CreateNode>,
+    summary: summary::Summary,
 }
 
 impl Loaded {
@@ -159,8 +134,8 @@ fn assert_has(text: &str, part: &str) {
     assert!(text.contains(part), "{part:?} is not in:\n{text}");
 }
 
-/// Plans a command line, in which `@` stands for the folder.
-pub(super) fn plan_in(folder: &Path, command: &str) -> Result<Plan, String> {
+/// Parses a command line, in which `@` stands for the folder.
+fn arguments_in(folder: &Path, command: &str) -> LoadArgs {
     #[derive(clap::Parser)]
     struct Typed {
         #[command(flatten)]
@@ -168,69 +143,74 @@ pub(super) fn plan_in(folder: &Path, command: &str) -> Result<Plan, String> {
     }
     let in_folder = |word: &str| word.replace('@', &format!("{}/", folder.display()));
     let words = ["load"].into_iter().chain(command.split_whitespace()).map(in_folder);
-    let typed = <Typed as clap::Parser>::try_parse_from(words).unwrap();
-    typed.load.plan().map_err(|error| error.to_string())
+    <Typed as clap::Parser>::try_parse_from(words).unwrap().load
 }
 
-async fn load_in(folder: &Path, command: &str) -> Result<Loaded, String> {
-    let plan = plan_in(folder, command)?;
+pub(super) fn plan_in(folder: &Path, command: &str) -> Result<Plan, String> {
+    arguments_in(folder, command).plan().map_err(|error| error.to_string())
+}
+
+fn block_on<T>(future: impl Future<Output = T>) -> T {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build();
+    runtime.unwrap().block_on(future)
+}
+
+fn load_in(folder: &Path, command: &str) -> Result<Loaded, String> {
+    let (plan, memory) = (plan_in(folder, command)?, Memory::default());
     let mut said = plan.notes.clone();
-    let memory = Memory::default();
-    let mut pipeline = pipeline(&memory, 100, 0);
-    pipeline.run(plan).await.map_err(|error| error.to_string())?;
+    let mut pipeline = arguments_in(folder, command).pipeline(&memory, Arc::default(), None, Progress::silent());
+    block_on(pipeline.run(plan)).map_err(|error| error.to_string())?;
     said.extend(pipeline.progress.warnings);
     let line = |name: String, properties: &Properties| {
         let properties = properties.iter().map(|(key, value)| format!(" {key}={}", shown(value)));
         (name + &String::from_iter(properties)).trim_start().to_owned()
     };
-    let (nodes, edges) = (memory.nodes(), memory.edges());
+    let (nodes, edges) = (memory.nodes.lock().unwrap().clone(), memory.edges.lock().unwrap());
     let mut graph = Vec::from_iter(nodes.iter().map(|node| line(node.labels.join("+"), &node.properties)));
     graph.sort();
-    for edge in &edges {
+    for edge in edges.iter() {
         graph.push(line(format!("-{}->", edge.r#type), &edge.properties));
     }
     let id = |end: &_| {
-        let properties = memory.node(end).properties;
+        let properties = &nodes[reader::node_id(end) as usize].properties;
         let id = properties.get("id").or(properties.values().next());
         id.map(shown).unwrap_or_default().replace('"', "")
     };
     let join = |edge: &CreateEdge| format!("{}>{}", id(&edge.source), id(&edge.target));
     let mut ends = Vec::from_iter(edges.iter().map(join));
     ends.sort();
-    let said = said.join("\n");
     Ok(Loaded {
         graph,
         ends,
-        said,
+        said: said.join("\n"),
         nodes,
+        summary: pipeline.summary,
     })
 }
 
-async fn of_files(contents: &[(&str, &str)], command: &str) -> Result<Loaded, String> {
-    load_in(files(contents).path(), command).await
+fn of_files(contents: &[(&str, &str)], command: &str) -> Result<Loaded, String> {
+    load_in(files(contents).path(), command)
 }
 
 /// Returns the graph as one text, or the error.
-async fn outcome(content: impl AsRef<[u8]>, command: &str) -> String {
-    text(content, command)
-        .await
-        .map_or_else(|error| error, |loaded| loaded.graph.join("; "))
+fn outcome(content: impl AsRef<[u8]>, command: &str) -> String {
+    text(content, command).map_or_else(|error| error, |loaded| loaded.graph.join("; "))
 }
 
-async fn written(command: &str) -> Loaded {
-    load_in(&sample("writers"), command).await.unwrap()
+fn written(command: &str) -> Loaded {
+    load_in(&sample("writers"), command).unwrap()
 }
 
 /// Loads a text as the file `@f`.
-async fn text(content: impl AsRef<[u8]>, command: &str) -> Result<Loaded, String> {
+fn text(content: impl AsRef<[u8]>, command: &str) -> Result<Loaded, String> {
     let folder = files(&[]);
     fs::write(folder.path().join("f"), content).unwrap();
-    load_in(folder.path(), command).await
+    load_in(folder.path(), command)
 }
 
 /// Loads one column with these fields.
-async fn column(header: &str, fields: &[&str], options: &str) -> Result<Loaded, String> {
+fn column(header: &str, fields: &[&str], options: &str) -> Result<Loaded, String> {
     let row = |(id, field): (usize, &&str)| format!("{id},\"{}\"\n", field.replace('"', "\"\""));
     let rows = String::from_iter(fields.iter().enumerate().map(row));
-    text(format!(":ID,\"{header}\"\n{rows}"), &format!("@f {options}")).await
+    text(format!(":ID,\"{header}\"\n{rows}"), &format!("@f {options}"))
 }

@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 use csv::StringRecord;
 use regex::Regex;
 
-use super::roles::{first_named, simplified};
+use super::roles::{TYPES, first_named, simplified};
 use crate::load::field::{Decimal, is_usual_null};
 use crate::load::pattern;
 use crate::load::table::Header;
@@ -71,6 +71,7 @@ pub(super) fn of(header: &Header, rows: &[StringRecord], is_edge_list: bool) -> 
     let is_clear = match header.iter().filter(|name| !name.is_empty()).count() {
         0 | 1 => false,
         2 => true,
+        _ if TYPES.contains(&&*name(first)) || TYPES.contains(&&*name(first + 1)) => false,
         _ => !is_row_id(&header[first]) && !have_rivals(rows, first, header.len()),
     };
     (is_edge_list && is_clear).then_some([first, first + 1])

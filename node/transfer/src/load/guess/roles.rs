@@ -10,7 +10,7 @@ use crate::load::table::{Header, Table};
 
 /// These names are compared in lower case, and without any character but letters and digits.
 const IDS: [&str; 4] = ["id", "nodeid", "node", "key"];
-const TYPES: [&str; 6] = [
+pub(super) const TYPES: [&str; 6] = [
     "type",
     "relationshiptype",
     "reltype",

@@ -100,20 +100,16 @@ impl Evidence {
 /// Gives a type to each property whose header has none. An id becomes an integer or stays a string.
 ///
 /// Returns what a person should know about the guesses.
-pub(in crate::load) fn apply(
-    tables: &mut [Table],
-    layout: &mut Layout,
-    has_id_type: bool,
-) -> Result<Vec<String>, LoadError> {
+pub(in crate::load) fn apply(tables: &mut [Table], layout: &mut Layout) -> Result<Vec<String>, LoadError> {
     let (ids, width) = (layout.id_columns(), layout.shared().width);
     if tables[0].has_typed_values() {
         return Ok(Vec::new());
     }
     let mut open = Vec::new();
-    for column in layout.properties_mut() {
+    for column in &mut layout.shared_mut().properties {
         let name = &tables[0].header[column.index];
         let is_open = match ids.contains(&column.index) {
-            true => !has_id_type && !name.contains('{'),
+            true => !tables[0].has_id_type && !name.contains('{'),
             false => column.key == name.trim(),
         };
         if is_open && column.value_type == ValueType::String {

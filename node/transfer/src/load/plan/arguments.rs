@@ -36,10 +36,10 @@ impl Plan {
         Ok(inputs)
     }
 
-    /// Looks at a file, unless it is a document of the plan already. A pipe can be read only once.
+    /// Looks at a file, unless it is a graph of the plan already. A pipe can be read only once.
     pub(super) fn input(&self, path: &Path) -> Result<Input, LoadError> {
-        let known = self.node_documents.iter().find(|document| document.input.is_at(path));
-        known.map_or_else(|| Input::of(path), |document| Ok(document.input.clone()))
+        let known = self.graphs.iter().find(|graph| graph.input.is_at(path));
+        known.map_or_else(|| Input::of(path), |graph| Ok(graph.input.clone()))
     }
 
     fn note_skipped(&mut self, skipped: &[PathBuf]) {

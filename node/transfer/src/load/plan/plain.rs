@@ -30,28 +30,25 @@ impl Plan {
         first_start: Option<&str>,
         arguments: &LoadArgs,
     ) -> Result<(), LoadError> {
-        let first = &tables[0];
+        let (first, roles) = (&tables[0], &arguments.roles);
         let misunderstood = |problem| first.input.misunderstood(problem);
         if first.has_header && header::is_value(&first.header[0]) {
             return Err(misunderstood(LayoutError::no_header(&first.header)));
         }
-        let first_start = first_start.filter(|_| !arguments.roles.has_id(&first.header));
+        let first_start = first_start.filter(|_| !roles.has_id(&first.header));
         let fallback = needs_id.then(|| likeliest_id(first, first_start)).transpose()?;
-        let with_roles = arguments
-            .roles
-            .of_nodes(&first.header, fallback)
-            .map_err(misunderstood)?;
+        let with_roles = roles.of_nodes(&first.header, fallback).map_err(misunderstood)?;
         let id_type = arguments.dialect.id_type.as_ref();
         let is_own = |end: &&str| end.split(':').all(|label| labels.iter().any(|own| own == label));
-        let space = arguments.roles.end_labels().into_iter().flatten().find(is_own);
+        let space = roles.end_labels().into_iter().flatten().find(is_own);
         if labels.is_empty() && !header::has_role(&with_roles, "LABEL") {
             labels = split_labels(arguments.node_label.as_deref().unwrap_or(DEFAULT_LABEL));
             self.used.node_label = true;
         }
         self.used.node_roles = true;
         self.note_roles(first, &with_roles);
-        self.add(tables, arguments.type_guess(true), |_, separator| {
-            let mut layout = header::nodes(&with_roles, labels, separator, id_type)?;
+        self.add(tables, true, |_| {
+            let mut layout = header::nodes(&with_roles, labels, id_type)?;
             layout.space = space.unwrap_or_default().to_owned();
             Ok(Layout::Nodes(layout))
         })
@@ -70,8 +67,8 @@ impl Plan {
         let spaces = self.end_spaces(first, arguments)?;
         self.used.edge_roles = true;
         self.note_roles(first, &with_roles);
-        self.add(tables, arguments.type_guess(true), |_, separator| {
-            let mut layout = header::edges(&with_roles, edge_type, separator)?;
+        self.add(tables, true, |_| {
+            let mut layout = header::edges(&with_roles, edge_type)?;
             [layout.start.space, layout.end.space] = spaces;
             Ok(Layout::Edges(layout))
         })

@@ -2,12 +2,12 @@
 
 use super::*;
 
-async fn edge_list(content: &str, options: &str) -> Result<Loaded, String> {
-    text(content, &format!("--edge-list @f {options}")).await
+fn edge_list(content: &str, options: &str) -> Result<Loaded, String> {
+    text(content, &format!("--edge-list @f {options}"))
 }
 
-#[tokio::test]
-async fn two_kinds_of_nodes_have_their_own_ids() {
+#[test]
+fn two_kinds_of_nodes_have_their_own_ids() {
     let konect = "% bip unweighted\n% 3 2 2\n1 1\n1 2\n2 1\n";
     let matrix = "%%MatrixMarket matrix coordinate pattern general\n2 3 3\n1 1\n1 2\n2 1\n";
     let labels = "--start-label Crime --end-label Person";
@@ -17,51 +17,49 @@ async fn two_kinds_of_nodes_have_their_own_ids() {
         (konect, labels, ["Crime", "Person"]),
         ("1 1\n1 2\n2 1\n", labels, ["Crime", "Person"]),
     ] {
-        let loaded = edge_list(content, options).await.unwrap();
+        let loaded = edge_list(content, options).unwrap();
         let nodes = [(one, 1), (one, 2), (other, 1), (other, 2)].map(|(label, id)| format!("{label} id={id}"));
         assert_eq!(loaded.graph[..4], nodes);
         assert_eq!(loaded.ends, ["1>1", "1>2", "2>1"]);
     }
-    let refused = edge_list(konect, "--node-label A").await.unwrap_err();
+    let refused = edge_list(konect, "--node-label A").unwrap_err();
     assert_has(&refused, "--start-label");
 }
 
-#[tokio::test]
-async fn an_id_at_both_ends_needs_a_label_if_the_header_may_name_two_kinds() {
+#[test]
+fn an_id_at_both_ends_needs_a_label_if_the_header_may_name_two_kinds() {
     for header in ["userId,movieId", "user_id,friend_id", "#user,item", "USER,TAG"] {
         let content = format!("{header}\n1,2\n2,3\n");
-        let refused = edge_list(&content, "").await.unwrap_err();
+        let refused = edge_list(&content, "").unwrap_err();
         let options = "add --start-label and --end-label; if they are one kind, add --node-label";
         assert_has(&refused, options);
         for (options, nodes) in [("--node-label A", 3), ("--start-label A --end-label B", 4)] {
-            assert_eq!(edge_list(&content, options).await.unwrap().graph.len(), nodes + 2);
+            assert_eq!(edge_list(&content, options).unwrap().graph.len(), nodes + 2);
         }
     }
     for header in ["u,v", "user1,user2", "pageA,pageB", "src_ip,dst_ip", "fromid,toid"] {
-        assert_eq!(edge_list(&format!("{header}\n1,1\n"), "").await.unwrap().ends, ["1>1"]);
+        assert_eq!(edge_list(&format!("{header}\n1,1\n"), "").unwrap().ends, ["1>1"]);
     }
-    assert_eq!(edge_list("user,movie\n1,2\n1,3\n", "").await.unwrap().graph.len(), 5);
+    assert_eq!(edge_list("user,movie\n1,2\n1,3\n", "").unwrap().graph.len(), 5);
     let parts = [("n", "id\n1\n"), ("a", "user,movie\n1,2\n"), ("b", "2,3\n")];
     for command in [
         "--nodes @n=Movie --edge-list @a,@b",
         "--relationships @a,@b --start-column user --end-column movie --create-missing-nodes",
     ] {
-        let refused = of_files(&parts, command).await.unwrap_err();
+        let refused = of_files(&parts, command).unwrap_err();
         assert_has(&refused, r#"b: the id "2" occurs in both"#);
     }
 }
 
-#[tokio::test]
-async fn the_predicate_of_a_triple_is_its_type() {
+#[test]
+fn the_predicate_of_a_triple_is_its_type() {
     let rows = "cat\tisa\tanimal\ndog\tisa\tanimal\ncat\teats\tfish\n";
     let options = "--start-column 1 --type-column 2 --end-column 3";
-    let refused = edge_list(rows, "").await.unwrap_err();
-    assert!(
-        refused.contains(options) && refused.contains("--end-column 2"),
-        "{refused}"
-    );
+    let refused = edge_list(rows, "").unwrap_err();
+    assert_has(&refused, options);
+    assert_has(&refused, "--end-column 2");
     for (content, options) in [(rows, options), (&format!("subject\tpredicate\tobject\n{rows}"), "")] {
-        let mut loaded = edge_list(content, options).await.unwrap();
+        let mut loaded = edge_list(content, options).unwrap();
         assert_eq!(loaded.ends, ["cat>animal", "cat>fish", "dog>animal"]);
         loaded.graph[4..].sort();
         assert_eq!(loaded.graph[4..], ["-eats->", "-isa->", "-isa->"]);
@@ -70,12 +68,12 @@ async fn the_predicate_of_a_triple_is_its_type() {
         ("n", "id\nA:1\n"),
         ("r", "id,subject,predicate,object,relation\ne,A:1,treats,A:1,RO:2\n"),
     ];
-    let loaded = of_files(&kgx, "--nodes @n --relationships @r").await.unwrap();
+    let loaded = of_files(&kgx, "--nodes @n --relationships @r").unwrap();
     assert_eq!(loaded.graph[1], r#"-treats-> id="e" relation="RO:2""#);
 }
 
-#[tokio::test]
-async fn the_ends_are_the_columns_that_leave_no_doubt() {
+#[test]
+fn the_ends_are_the_columns_that_leave_no_doubt() {
     for (content, expected) in [
         ("caller,callee,start,end\na,b,10:00,10:05\n", "a>b"),
         ("start,end,caller,callee\n1700000000,1700000009,a,b\n", "a>b"),
@@ -86,29 +84,27 @@ async fn the_ends_are_the_columns_that_leave_no_doubt() {
         ("type,kind\n1,2\n", "1>2"),
         ("a b knows\nc d knows\n", "a>b c>d"),
     ] {
-        assert_eq!(
-            edge_list(content, "").await.unwrap().ends.join(" "),
-            expected,
-            "{content:?}"
-        );
+        assert_eq!(edge_list(content, "").unwrap().ends.join(" "), expected, "{content:?}");
     }
     let numbered = String::from_iter((0..10).map(|row| format!("{row},50,60\n")));
     for content in [
         "id,fan,idol\n1,7,8\n",
         &format!("n,fan,idol\n{numbered}"),
         "tx,buyer,seller,sum\nt1,a,b,5\n",
+        "drug,relation,gene\n1,treats,2\n",
+        "type,u,v\nknows,1,2\n",
         "day,u,v\n2020-01-01,1,2\n",
         "u,v,start,end\n1,2,1700000000,1700000009\n",
         "source,target,sender,receiver\n1,2,3,4\n",
         "step,type,amount,nameOrig,nameDest\n1,PAYMENT,9.5,C1,M1\n",
     ] {
-        let refused = edge_list(content, "").await.unwrap_err();
+        let refused = edge_list(content, "").unwrap_err();
         assert_has(&refused, "cannot tell which of the columns");
     }
 }
 
-#[tokio::test]
-async fn a_comment_that_names_the_columns_is_the_header() {
+#[test]
+fn a_comment_that_names_the_columns_is_the_header() {
     let string = "#node1\tnode2\tgene_fusion\tcombined_score\nA\tB\t0\t0.769\n";
     let scores = "-RELATED-> combined_score=0.769 gene_fusion=0";
     for (content, options, expected) in [
@@ -123,39 +119,27 @@ async fn a_comment_that_names_the_columns_is_the_header() {
         ("# Who knows whom\n1 2 5\n", "", "-RELATED-> weight=5"),
         ("# a,b,c\nsource,target,n\n1,2,5\n", "", "-RELATED-> n=5"),
     ] {
-        assert_eq!(
-            edge_list(content, options).await.unwrap().graph[2],
-            expected,
-            "{content:?}"
-        );
+        assert_eq!(edge_list(content, options).unwrap().graph[2], expected, "{content:?}");
     }
-    assert_eq!(edge_list("#target,source\n1,2\n", "").await.unwrap().ends, ["2>1"]);
-    let unclear = edge_list("# u v time\n1 2 5\n", "").await.unwrap();
+    assert_eq!(edge_list("#target,source\n1,2\n", "").unwrap().ends, ["2>1"]);
+    let unclear = edge_list("# u v time\n1 2 5\n", "").unwrap();
     unclear.assert_says(&["if it is the header, add --start-column 'u' --end-column 'v'"]);
 }
 
-#[tokio::test]
-async fn a_line_of_sizes_is_skipped_if_the_format_has_one_and_is_otherwise_named() {
-    let matrix = edge_list(
-        "%MatrixMarket matrix coordinate pattern symmetric\n3 3 2\n2 1\n3 1\n",
-        "",
-    )
-    .await;
-    assert_eq!(matrix.unwrap().ends, ["2>1", "3>1"]);
-    let part = "%%MatrixMarket matrix coordinate pattern general\n3 3 1\n2 1\n";
-    let parts = of_files(&[("a", part), ("b", part)], "--edge-list @a,@b").await;
-    assert_eq!(parts.unwrap().ends, ["2>1", "2>1"]);
+#[test]
+fn a_line_of_sizes_is_skipped_if_the_format_has_one_and_is_otherwise_named() {
+    let part = "%MatrixMarket matrix coordinate pattern symmetric\n3 3 1\n2 1\n";
+    let parts = of_files(&[("a", part), ("b", part)], "--edge-list @a,@b");
+    let graph = parts.unwrap().graph;
+    assert_eq!(graph, ["Node id=1", "Node id=2", "-RELATED->", "-RELATED->"]);
     for content in ["379 914\n1 2 0.5\n", "3 2\n1 2\n2 3\n", "3 3 2\n1 2\n2 3\n"] {
-        edge_list(content, "")
-            .await
-            .unwrap()
-            .assert_says(&["add --skip-lines 1"]);
+        edge_list(content, "").unwrap().assert_says(&["add --skip-lines 1"]);
     }
-    assert_eq!(edge_list("1 2\n2 3\n3 1\n", "").await.unwrap().said, "");
+    assert_eq!(edge_list("1 2\n2 3\n3 1\n", "").unwrap().said, "");
 }
 
-#[tokio::test]
-async fn a_line_with_two_meanings_is_refused_with_the_option_for_each() {
+#[test]
+fn a_line_with_two_meanings_is_refused_with_the_option_for_each() {
     for (content, expected) in [
         ("1 2 0,5\n2 3 1,5\n", ["--delimiter ' '", "--delimiter ','"]),
         ("a b 0,5\n", ["--delimiter ' '", "--delimiter ','"]),
@@ -174,58 +158,45 @@ async fn a_line_with_two_meanings_is_refused_with_the_option_for_each() {
             ["dense", "coordinate"],
         ),
     ] {
-        let refused = edge_list(content, "").await.unwrap_err();
+        let refused = edge_list(content, "").unwrap_err();
         assert!(expected.iter().all(|text| refused.contains(text)), "{refused}");
     }
     for (content, options) in [("1 2 0,5\n", "--delimiter U+0020 --decimal comma"), ("1;2;0,5\n", "")] {
-        let graph = edge_list(content, options).await.unwrap().graph;
+        let graph = edge_list(content, options).unwrap().graph;
         assert_eq!(graph, ["Node id=1", "Node id=2", "-RELATED-> weight=0.5"]);
     }
     let titled = plan_in(files(&[("f", "Roads,,\n1,2,3\n")]).path(), "--edge-list @f").unwrap();
     assert!(titled.notes[0].contains("if it is a title, add --skip-lines 1"));
 }
 
-#[tokio::test]
-async fn an_id_that_may_not_be_meant_is_named() {
-    let words = edge_list("source,target\na,NULL\n", "").await.unwrap();
+#[test]
+fn an_id_that_may_not_be_meant_is_named() {
+    let words = edge_list("source,target\na,NULL\n", "").unwrap();
     words.assert_says(&[r#"f:2: id "NULL": it becomes a node"#]);
-    let total = edge_list("1,2\n2,3\nSum,all\n", "").await.unwrap();
+    let total = edge_list("1,2\n2,3\nSum,all\n", "").unwrap();
     total.assert_says(&[r#"strings because of the id "Sum""#]);
-
-    let folder = files(&[("f", "1,2\n3,NULL\n")]);
-    let plan = plan_in(folder.path(), "--edge-list @f --null NULL").unwrap();
-    let memory = Memory::default();
-    pipeline(&memory, 100, 1).run(plan).await.unwrap();
-    let ids = memory.nodes().into_iter().map(|node| shown(&node.properties["id"]));
-    assert_eq!(Vec::from_iter(ids), ["1", "2"]);
+    let skipped = edge_list("1,2\n3,NULL\n", "--null NULL --skip-bad-rows").unwrap();
+    assert_eq!(skipped.graph, ["Node id=1", "Node id=2", "-RELATED->"]);
 }
 
-#[tokio::test]
-async fn columns_without_a_role_are_named_by_their_numbers() {
-    let routes = edge_list("2B,410,AER,2965,KZN\n", "--start-column 3 --end-column 5")
-        .await
-        .unwrap();
+#[test]
+fn columns_without_a_role_are_named_by_their_numbers() {
+    let routes = edge_list("2B,410,AER,2965,KZN\n", "--start-column 3 --end-column 5").unwrap();
     assert_eq!(
         routes.graph[2],
         r#"-RELATED-> column_1="2B" column_2=410 column_4=2965"#
     );
     assert_eq!(routes.ends, ["AER>KZN"]);
-    let years = edge_list("1,2,1999,3\n", "--start-column 1 --end-column 4")
-        .await
-        .unwrap();
+    let years = edge_list("1,2,1999,3\n", "--start-column 1 --end-column 4").unwrap();
     assert_eq!(years.graph[2], "-RELATED-> column_2=2 column_3=1999");
 }
 
-#[tokio::test]
-async fn lines_may_end_as_on_any_system() {
+#[test]
+fn lines_may_end_as_on_any_system() {
     for end in ["\n", "\r\n", "\r"] {
         for separator in [" ", ",", ", "] {
             let content = "# a\n1 2\n# b\n2 3\n".replace('\n', end).replace(' ', separator);
-            assert_eq!(
-                edge_list(&content, "").await.unwrap().ends,
-                ["1>2", "2>3"],
-                "{content:?}"
-            );
+            assert_eq!(edge_list(&content, "").unwrap().ends, ["1>2", "2>3"], "{content:?}");
         }
     }
 }

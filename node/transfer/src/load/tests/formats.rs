@@ -10,44 +10,44 @@ const APOC_GRAPH: [&str; 4] = [
 ];
 
 /// Loads samples. A relationship in them must go from the id 1 to the id 2.
-async fn graph_of(command: &str) -> Vec<String> {
-    let loaded = load_in(&sample(""), command).await.unwrap();
+fn graph_of(command: &str) -> Vec<String> {
+    let loaded = load_in(&sample(""), command).unwrap();
     assert!(loaded.ends.iter().all(|ends| ends == "1>2"), "{loaded:?}");
     loaded.graph
 }
 
-#[tokio::test]
-async fn each_json_format_of_apoc_gives_the_graph_also_when_it_is_indented() {
+#[test]
+fn each_json_format_of_apoc_gives_the_graph_also_when_it_is_indented() {
     for name in ["apoc.json", "apoc-array.json", "apoc-object.json", "apoc-keys.json"] {
-        assert_eq!(graph_of(&format!("@{name}")).await, APOC_GRAPH, "{name}");
+        assert_eq!(graph_of(&format!("@{name}")), APOC_GRAPH, "{name}");
         let content = fs::read_to_string(sample(name)).unwrap();
         let indented = content.replace("{\"", "{\r\n  \"").replace(",\"", ",\r\n  \"");
-        assert_eq!(text(indented, "@f").await.unwrap().graph, APOC_GRAPH, "{name}");
+        assert_eq!(text(indented, "@f").unwrap().graph, APOC_GRAPH, "{name}");
     }
 }
 
-#[tokio::test]
-async fn the_graphml_of_apoc_gives_the_graph() {
-    assert_eq!(graph_of("@apoc.graphml --json-lists").await, APOC_GRAPH);
-    assert_eq!(graph_of("@apoc-tinkerpop.graphml --json-lists").await, APOC_GRAPH);
-    let graph = graph_of("@apoc-gephi.graphml").await;
+#[test]
+fn the_graphml_of_apoc_gives_the_graph() {
+    assert_eq!(graph_of("@apoc.graphml --json-lists"), APOC_GRAPH);
+    assert_eq!(graph_of("@apoc-tinkerpop.graphml --json-lists"), APOC_GRAPH);
+    let graph = graph_of("@apoc-gephi.graphml");
     assert_has(&graph[1], "Person+Writer born");
     assert_has(&graph[1], r#"home="{\"crs\""#);
     assert_eq!(graph[3], APOC_GRAPH[3]);
 }
 
-#[tokio::test]
-async fn graphml_has_defaults_a_declared_encoding_and_edges_without_a_type() {
+#[test]
+fn graphml_has_defaults_a_declared_encoding_and_edges_without_a_type() {
     let expected = [
         r#"colour="red" graphml_id="a" id=1 seen=true weight=inf"#,
         r#"colour="é" graphml_id="b" id=2"#,
         "-RELATED-> weight=2",
     ];
-    assert_eq!(graph_of("@networkx.graphml").await, expected);
+    assert_eq!(graph_of("@networkx.graphml"), expected);
 }
 
-#[tokio::test]
-async fn graphml_may_have_edges_first_nested_graphs_and_drawings() {
+#[test]
+fn graphml_may_have_edges_first_nested_graphs_and_drawings() {
     let content = r#"<!-- drawn by hand --><graphml xmlns:y="y"><key id="d0" attr.name="id" attr.type="int"/><graph>
         <edge source="a" target="a::b"/>
         <node id="a"><data key="d1"><y:Shape><y:Label>A</y:Label></y:Shape></data>
@@ -58,27 +58,27 @@ async fn graphml_may_have_edges_first_nested_graphs_and_drawings() {
         r#"graphml_id="a::b" id=2 note="<x>\n'""#,
         "-RELATED->",
     ];
-    let loaded = text(content, "@f").await.unwrap();
+    let loaded = text(content, "@f").unwrap();
     assert_eq!(loaded.graph, expected);
     assert_eq!(loaded.ends, ["1>2"]);
 }
 
-#[tokio::test]
-async fn the_csv_of_apoc_gives_strings_and_offers_to_convert_lists() {
-    let plain = load_in(&sample(""), "@apoc.csv").await.unwrap();
+#[test]
+fn the_csv_of_apoc_gives_strings_and_offers_to_convert_lists() {
+    let plain = load_in(&sample(""), "@apoc.csv").unwrap();
     plain.assert_says(&["loaded as strings", "--json-lists: home, tags, vector"]);
     let ada = APOC_GRAPH[1].replace("height=1.0", r#"height="1.0""#);
     let ada = ada.replace("id=1", r#"id="1""#);
     let expected = [r#"Person id="2""#, &ada, r#"id="3""#, r#"-KNOWS-> since="1833""#];
-    assert_eq!(graph_of("@apoc.csv --json-lists").await, expected);
+    assert_eq!(graph_of("@apoc.csv --json-lists"), expected);
 
     let ada = APOC_GRAPH[1].replace(r#""1815-12-10""#, "Date(1815-12-10)");
     let expected = ["Person id=2", &ada, "id=3", APOC_GRAPH[3]];
-    assert_eq!(graph_of("@apoc-bulk --json-lists").await, expected);
+    assert_eq!(graph_of("@apoc-bulk --json-lists"), expected);
 }
 
-#[tokio::test]
-async fn parquet_gives_its_own_types() {
+#[test]
+fn parquet_gives_its_own_types() {
     let properties = [
         "bytes=Bytes(00ff)",
         "count=7",
@@ -103,11 +103,11 @@ async fn parquet_gives_its_own_types() {
         "written=Date(2024-02-29)",
     ];
     let expected = [format!("A+B {}", properties.join(" ")), "id=2".to_owned()];
-    assert_eq!(graph_of("@types.parquet").await, expected);
+    assert_eq!(graph_of("@types.parquet"), expected);
 }
 
-#[tokio::test]
-async fn a_mapping_gives_the_roles_of_parquet_columns_and_a_folder_of_parts_is_one_table() {
+#[test]
+fn a_mapping_gives_the_roles_of_parquet_columns_and_a_folder_of_parts_is_one_table() {
     let mapping = r#"
         [[nodes]]
         file = "spark.parquet"
@@ -120,15 +120,15 @@ async fn a_mapping_gives_the_roles_of_parquet_columns_and_a_folder_of_parts_is_o
         start = "P"
         end = "P""#;
     let command = format!("--mapping @f {}", sample("").display());
-    let Loaded { graph, ends, .. } = text(mapping, &command).await.unwrap();
+    let Loaded { graph, ends, .. } = text(mapping, &command).unwrap();
     assert_eq!(graph[3], "P at=DateTime(1969-12-31T23:59:59.123456Z) id=6");
     assert_eq!(graph[8..], ["-TO-> took=Duration(P1M2DT3.5S)"]);
     assert_eq!(ends, ["1>2"]);
-    assert_eq!(graph_of("--nodes P=@spark.parquet").await, graph[..8]);
+    assert_eq!(graph_of("--nodes P=@spark.parquet"), graph[..8]);
 }
 
-#[tokio::test]
-async fn a_file_that_cannot_be_loaded_is_named_by_its_format_with_the_way_forward() {
+#[test]
+fn a_file_that_cannot_be_loaded_is_named_by_its_format_with_the_way_forward() {
     for (command, expected) in [
         ("@apoc.cypher", "a Cypher script: run it with kotoba query --file"),
         ("@brotli.parquet", "write it again, with Snappy"),
@@ -136,7 +136,7 @@ async fn a_file_that_cannot_be_loaded_is_named_by_its_format_with_the_way_forwar
         ("--nodes @apoc.json", "JSON, which holds a whole graph"),
         ("--nodes @nowhere.csv", "nowhere.csv"),
     ] {
-        assert_has(&load_in(&sample(""), command).await.unwrap_err(), expected);
+        assert_has(&load_in(&sample(""), command).unwrap_err(), expected);
     }
     let graphml = |content: &str| format!("<graphml>\n<graph>{content}</graph></graphml>").into_bytes();
     let outside = b"<!DOCTYPE g [<!ENTITY x SYSTEM 'secret.txt'>]>".to_vec();
@@ -171,30 +171,27 @@ async fn a_file_that_cannot_be_loaded_is_named_by_its_format_with_the_way_forwar
             "f:2: this JSON is neither",
         ),
     ] {
-        assert_has(&outcome(bytes, "@f").await, expected);
+        assert_has(&outcome(bytes, "@f"), expected);
     }
 }
 
-#[tokio::test]
-async fn a_file_that_is_cut_short_is_refused() {
+#[test]
+fn a_file_that_is_cut_short_is_refused() {
     for name in ["apoc-array.json", "apoc-keys.json", "apoc.graphml", "types.parquet"] {
         let whole = fs::read(sample(name)).unwrap();
         for length in (1..20).map(|part| whole.len() * part / 20) {
-            assert!(
-                text(&whole[..length], "@f").await.is_err(),
-                "{name} with {length} bytes"
-            );
+            assert!(text(&whole[..length], "@f").is_err(), "{name} with {length} bytes");
         }
     }
 }
 
-#[tokio::test]
-async fn a_damaged_parquet_file_never_stops_the_reader_unexpectedly() {
+#[test]
+fn a_damaged_parquet_file_never_stops_the_reader_unexpectedly() {
     let whole = fs::read(sample("types.parquet")).unwrap();
     for position in (0..whole.len()).step_by(7) {
         let mut damaged = whole.clone();
         damaged[position] ^= 0x55;
-        let error = text(damaged, "@f").await.err().unwrap_or_default();
+        let error = text(damaged, "@f").err().unwrap_or_default();
         assert!(!error.contains("unexpectedly"), "byte {position}: {error}");
     }
 }

@@ -6,8 +6,8 @@ use super::*;
 const NODES: &str = "--nodes @f=P";
 const CLEAN: &str = r#"P id="1" name="Mira"; P id="2" name="Otto""#;
 
-#[tokio::test]
-async fn a_folder_of_files_with_headers_becomes_a_graph() {
+#[test]
+fn a_folder_of_files_with_headers_becomes_a_graph() {
     let people = "id:ID(P),name,born:int,langs:string[],:LABEL,x:IGNORE\n\
                   a,\"Ada, L.\",1815,en;fr,Person;Writer,x\n\
                   b,,,,,\n";
@@ -17,7 +17,7 @@ async fn a_folder_of_files_with_headers_becomes_a_graph() {
         ("likes.csv", ":START_ID(P),:END_ID(T),on:date,:TYPE\na,b,1833-06-05,R\n"),
         ("notes.txt", "not csv"),
     ];
-    let loaded = of_files(&contents, "@").await.unwrap();
+    let loaded = of_files(&contents, "@").unwrap();
     let ada = r#"Person+Writer born=1815 id="a" langs=["en","fr"] name="Ada, L.""#;
     assert_eq!(
         loaded.graph,
@@ -27,8 +27,8 @@ async fn a_folder_of_files_with_headers_becomes_a_graph() {
     loaded.assert_says(&["notes.txt"]);
 }
 
-#[tokio::test]
-async fn a_header_gives_roles_and_types_in_any_case() {
+#[test]
+fn a_header_gives_roles_and_types_in_any_case() {
     for (content, expected) in [
         (":ID,name\n1,a\n", r#"name="a""#),
         ("id:ID(P){id-type: long}\n1\n", "id=1"),
@@ -37,39 +37,37 @@ async fn a_header_gives_roles_and_types_in_any_case() {
         (":ID,l:string[]\n1,a;b\n", r#"l=["a","b"]"#),
         (":ID;l:string[]\n1;\"a;b\"\n", r#"l=["a","b"]"#),
     ] {
-        assert_eq!(outcome(content, "@f").await, expected);
+        assert_eq!(outcome(content, "@f"), expected);
     }
 }
 
-#[tokio::test]
-async fn arguments_give_labels_and_the_type_of_rows_that_have_none() {
+#[test]
+fn arguments_give_labels_and_the_type_of_rows_that_have_none() {
     let contents = [
         ("n", ":ID(P)\n1\n"),
         ("r", ":START_ID(P),:END_ID(P),:TYPE\n1,1,\n1,1,OWN\n"),
         ("x", ":START_ID(P),:END_ID(Q)\n1,1\n"),
     ];
-    let load = async |edges: &str| of_files(&contents, &format!("--nodes @n=A:B --relationships {edges}")).await;
-    assert_eq!(load("@r=R").await.unwrap().graph, ["A+B", "-R->", "-OWN->"]);
-    assert_has(&load("@r").await.unwrap_err(), "r:2: the type is empty");
+    let load = |edges: &str| of_files(&contents, &format!("--nodes @n=A:B --relationships {edges}"));
+    assert_eq!(load("@r=R").unwrap().graph, ["A+B", "-R->", "-OWN->"]);
+    assert_has(&load("@r").unwrap_err(), "r:2: the type is empty");
     let unknown = r#"x:2: no node has id "1" in id space "Q" (--existing finds"#;
-    assert_has(&load("@x=R").await.unwrap_err(), unknown);
+    assert_has(&load("@x=R").unwrap_err(), unknown);
 }
 
-#[tokio::test]
-async fn arguments_and_ids_of_several_columns_are_those_of_neo4j_admin() {
+#[test]
+fn arguments_and_ids_of_several_columns_are_those_of_neo4j_admin() {
     let contents = [
         ("n.csv", "id:ID,:ID,:LABEL\naa,11,A; B\nbb,22,\n"),
         ("r.csv", ":START_ID:string,:END_ID,:END_ID\naa11,bb,22\n"),
     ];
-    let loaded = of_files(&contents, "--nodes P=@n.csv --relationships T=@r.*")
-        .await
-        .unwrap();
+    let loaded = of_files(&contents, "--nodes P=@n.csv --relationships T=@r.*").unwrap();
     assert_eq!(loaded.graph, [r#"P id="bb""#, r#"P+A+B id="aa""#, "-T->"]);
     assert_eq!(loaded.ends, ["aa>bb"]);
 }
 
-#[tokio::test]
-async fn ordinary_forms_of_a_file_give_the_same_graph() {
+#[test]
+fn ordinary_forms_of_a_file_give_the_same_graph() {
     for (form, text) in [
         ("clean", "id:ID,name\n1,Mira\n2,Otto\n"),
         ("of Windows", "\u{feff}id:ID,name\r\n1,Mira\r\n2,Otto\r\n"),
@@ -91,12 +89,12 @@ async fn ordinary_forms_of_a_file_give_the_same_graph() {
         ),
         ("all quoted", "\"id:ID\",\"name\"\n\"1\",\"Mira\"\n\"2\",\"Otto\"\n"),
     ] {
-        assert_eq!(outcome(text, NODES).await, CLEAN, "{form}");
+        assert_eq!(outcome(text, NODES), CLEAN, "{form}");
     }
 }
 
-#[tokio::test]
-async fn what_cannot_be_meant_is_told_with_its_cause_and_its_line() {
+#[test]
+fn what_cannot_be_meant_is_told_with_its_cause_and_its_line() {
     for (text, told) in [
         (
             "id:ID,note\n1,ok\n2,\"5 o'clock\n3,tea\n",
@@ -118,36 +116,36 @@ async fn what_cannot_be_meant_is_told_with_its_cause_and_its_line() {
         (":ID,name\n,Mira\n", "f:2: the id is empty"),
         ("", "the file is empty"),
     ] {
-        assert_has(&outcome(text, NODES).await, told);
+        assert_has(&outcome(text, NODES), told);
     }
     let long = format!("id:ID,text\n1,a\n2,{}\n", "x".repeat(1_100_000));
-    assert_has(&outcome(long, NODES).await, "f:3: property text holds");
+    assert_has(&outcome(long, NODES), "f:3: property text holds");
 }
 
-#[tokio::test]
-async fn one_header_may_stand_for_many_files() {
+#[test]
+fn one_header_may_stand_for_many_files() {
     let contents = [
         ("h.csv", "id:ID,name\n"),
         ("part-1.csv", "1,Mira\n"),
         ("part-2.csv", "id:ID,name\n2,Otto\n"),
     ];
-    let loaded = of_files(&contents, "--nodes @h.csv,@part-*.csv=P").await;
+    let loaded = of_files(&contents, "--nodes @h.csv,@part-*.csv=P");
     assert_eq!(loaded.unwrap().graph.join("; "), CLEAN);
 }
 
-#[tokio::test]
-async fn a_pipe_is_read_once_and_to_its_end() {
+#[test]
+fn a_pipe_is_read_once_and_to_its_end() {
     let folder = files(&[]);
     let pipe = folder.path().join("f");
     rustix::fs::mkfifoat(rustix::fs::CWD, &pipe, rustix::fs::Mode::RWXU).unwrap();
     let rows = String::from_iter((0..30_000).map(|id| format!("{id}\n")));
     let writer = std::thread::spawn(move || fs::write(pipe, format!(":ID\n{rows}")));
-    assert_eq!(load_in(folder.path(), NODES).await.unwrap().graph.len(), 30_000);
+    assert_eq!(load_in(folder.path(), NODES).unwrap().graph.len(), 30_000);
     writer.join().unwrap().unwrap();
 }
 
-#[tokio::test]
-async fn a_file_without_a_byte_order_mark_is_utf_8_unless_its_encoding_is_named() {
+#[test]
+fn a_file_without_a_byte_order_mark_is_utf_8_unless_its_encoding_is_named() {
     let content = "id:ID\nü\n";
     let units = |bytes: fn(u16) -> [u8; 2]| Vec::from_iter(content.encode_utf16().flat_map(bytes));
     for (bytes, encoding, refusal) in [
@@ -155,28 +153,28 @@ async fn a_file_without_a_byte_order_mark_is_utf_8_unless_its_encoding_is_named(
         (units(u16::to_le_bytes), "utf-16le", "the file is binary"),
         (units(u16::to_be_bytes), "utf-16be", "the file is binary"),
     ] {
-        let (option, refused) = (format!("--encoding {encoding}"), outcome(&bytes, "@f").await);
+        let (option, refused) = (format!("--encoding {encoding}"), outcome(&bytes, "@f"));
         assert!(refused.contains(refusal) && refused.contains(&option), "{refused}");
-        assert_eq!(outcome(&bytes, &format!("@f {option}")).await, r#"id="ü""#);
+        assert_eq!(outcome(&bytes, &format!("@f {option}")), r#"id="ü""#);
     }
-    let wrong = outcome(b"id:ID\na\xff\xff\n", "@f --encoding gbk").await;
+    let wrong = outcome(b"id:ID\na\xff\xff\n", "@f --encoding gbk");
     assert_has(&wrong, "f:2: the text is not in the encoding");
     for command in ["--nodes @header,@later", "--edge-list @first,@later"] {
         let contents = [("header", "id:ID\n"), ("first", "1 2\n"), ("later", "2\0\n\0")];
-        assert_has(&of_files(&contents, command).await.unwrap_err(), "--encoding utf-16le");
+        assert_has(&of_files(&contents, command).unwrap_err(), "--encoding utf-16le");
     }
 }
 
 /// Returns the value of a file's only field as JSON without quotes.
-async fn value(column_type: &str, field: &str, options: &str) -> Result<String, String> {
+fn value(column_type: &str, field: &str, options: &str) -> Result<String, String> {
     let content = format!(":ID;v:{column_type}\n1;\"{field}\"\n");
-    let loaded = text(content, &format!("@f {options}")).await?;
+    let loaded = text(content, &format!("@f {options}"))?;
     let json = loaded.nodes[0].properties.get("v").map(to_json);
     Ok(json.unwrap_or_default().to_string().replace('"', ""))
 }
 
-#[tokio::test]
-async fn a_spelling_with_one_meaning_is_read() {
+#[test]
+fn a_spelling_with_one_meaning_is_read() {
     for (column_type, texts, read) in [
         (
             "int",
@@ -235,13 +233,13 @@ async fn a_spelling_with_one_meaning_is_read() {
         ),
     ] {
         for text in texts.split('|') {
-            assert_eq!(value(column_type, text, "").await.as_deref(), Ok(read), "{text}");
+            assert_eq!(value(column_type, text, "").as_deref(), Ok(read), "{text}");
         }
     }
 }
 
-#[tokio::test]
-async fn a_spelling_with_two_meanings_names_the_setting_that_reads_it() {
+#[test]
+fn a_spelling_with_two_meanings_names_the_setting_that_reads_it() {
     let german = "--decimal comma --date-format %d/%m/%y --null N/A";
     for (column_type, text, setting, read) in [
         ("float", "1.250", "--decimal", "1250.0"),
@@ -251,14 +249,14 @@ async fn a_spelling_with_two_meanings_names_the_setting_that_reads_it() {
         ("localdatetime", "1/2/03 4:05", "--date-format", "2003-02-01T04:05:00"),
         ("int", "N/A", "--null 'N/A'", "null"),
     ] {
-        let error = value(column_type, text, "").await.unwrap_err();
+        let error = value(column_type, text, "").unwrap_err();
         assert!(error.contains("f:2:") && error.contains(setting), "{error}");
-        assert_eq!(value(column_type, text, german).await.as_deref(), Ok(read));
+        assert_eq!(value(column_type, text, german).as_deref(), Ok(read));
     }
 }
 
-#[tokio::test]
-async fn nothing_of_a_value_is_dropped_to_make_it_fit() {
+#[test]
+fn nothing_of_a_value_is_dropped_to_make_it_fit() {
     for (column_type, text) in [
         ("int", "1.5"),
         ("int", "1,2,3"),
@@ -280,7 +278,7 @@ async fn nothing_of_a_value_is_dropped_to_make_it_fit() {
         ),
         ("int[]", &"1;".repeat(100_000)),
     ] {
-        let read = value(column_type, text, "").await;
+        let read = value(column_type, text, "");
         assert!(
             read.as_ref().is_err_and(|error| error.len() < 500),
             "{text:.40}: {read:?}"
@@ -288,17 +286,17 @@ async fn nothing_of_a_value_is_dropped_to_make_it_fit() {
     }
 }
 
-#[tokio::test]
-async fn one_number_shows_the_decimal_mark_of_its_file() {
-    let prices = async |other| outcome(format!(":ID;p:float\n1;1.250\n2;{other}\n"), "@f").await;
-    assert_eq!(prices("0,5").await, "p=0.5; p=1250.0");
-    assert_eq!(prices("0.5").await, "p=0.5; p=1.25");
-    assert_has(&prices("0,5\n3;0.5").await, "f:4:");
-    assert_eq!(outcome(":ID,p:float\n1,1.250\n", "@f").await, "p=1.25");
+#[test]
+fn one_number_shows_the_decimal_mark_of_its_file() {
+    let prices = |other| outcome(format!(":ID;p:float\n1;1.250\n2;{other}\n"), "@f");
+    assert_eq!(prices("0,5"), "p=0.5; p=1250.0");
+    assert_eq!(prices("0.5"), "p=0.5; p=1.25");
+    assert_has(&prices("0,5\n3;0.5"), "f:4:");
+    assert_eq!(outcome(":ID,p:float\n1,1.250\n", "@f"), "p=1.25");
 }
 
-#[tokio::test]
-async fn one_date_shows_whether_day_or_month_comes_first() {
+#[test]
+fn one_date_shows_whether_day_or_month_comes_first() {
     for (other, expected) in [
         ("13/02/2024", "Date(2024-02-01)"),
         ("2/13/2024", "Date(2024-01-02)"),
@@ -306,7 +304,7 @@ async fn one_date_shows_whether_day_or_month_comes_first() {
         ("13/02/2024\n3,02/13/2024", "f:4:"),
     ] {
         let content = format!(":ID,d:date\n1,01/02/2024\n2,{other}\n");
-        assert_has(&outcome(content, "@f").await, expected);
+        assert_has(&outcome(content, "@f"), expected);
     }
 }
 
@@ -319,8 +317,8 @@ fn blocks<'a>(page: &'a str, kind: &str) -> Vec<(&'a str, &'a str)> {
     of_kind.map(|(name, text)| (name.trim(), text)).collect()
 }
 
-#[tokio::test]
-async fn the_examples_of_the_manual_load() {
+#[test]
+fn the_examples_of_the_manual_load() {
     let manual = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/load.md");
     let manual = fs::read_to_string(manual).unwrap();
     let named = [
@@ -341,10 +339,9 @@ async fn the_examples_of_the_manual_load() {
                 format!("{prefix}{} ", word.replace(',', ",@"))
             };
             let words = command.strip_prefix("$ kotoba load ").unwrap().split(' ');
-            let plan = plan_in(dir.path(), &String::from_iter(words.map(in_folder))).expect(command);
-            let mut pipeline = pipeline(DryRun::default(), 100, 0);
-            pipeline.run(plan).await.expect(command);
-            loaded.push((pipeline.summary.node_count(), pipeline.summary.edge_count()));
+            let Loaded { nodes, ends, .. } =
+                load_in(dir.path(), &String::from_iter(words.map(in_folder))).expect(command);
+            loaded.push((nodes.len(), ends.len()));
         }
     }
     let (nodes, edges): (Vec<_>, Vec<_>) = loaded.into_iter().unzip();

@@ -2,16 +2,16 @@
 
 use super::*;
 
-#[tokio::test]
-async fn an_array_of_objects_is_a_table() {
+#[test]
+fn an_array_of_objects_is_a_table() {
     let array = r#"[{"id":1,"name":"a]"},{"id":2,"name":"b"}]"#;
     for content in [array.to_owned(), array.replace('{', "\r\n  {\r\n")] {
         assert_eq!(
-            outcome(&content, "--nodes @f=P").await,
+            outcome(&content, "--nodes @f=P"),
             r#"P id=1 name="a]"; P id=2 name="b""#
         );
     }
-    let edges = text(r#"[{"source":1,"target":2}]"#, "--edge-list @f").await;
+    let edges = text(r#"[{"source":1,"target":2}]"#, "--edge-list @f");
     assert_eq!(edges.unwrap().ends, ["1>2"]);
 }
 
@@ -22,44 +22,44 @@ fn an_array_may_be_larger_than_any_one_object() {
     assert_eq!(fuzz::read_file(&folder.path().join("f")), Some(35));
 }
 
-#[tokio::test]
-async fn node_link_json_is_a_graph() {
+#[test]
+fn node_link_json_is_a_graph() {
     for links in ["links", "edges"] {
         let content = format!(
             r#"{{"directed": true, "multigraph": false, "graph": {{"name": "nodes", "nodes": [{{"id": 9}}]}},
                 "{links}": [{{"w": 0.5, "source": "b", "target": "a"}}], "nodes": [{{"id": "a"}}, {{"id": "b", "n": 1}}]}}"#
         );
-        let alone = text(&content, "@f").await.unwrap();
+        let alone = text(&content, "@f").unwrap();
         assert_eq!(
             alone.graph,
             [r#"Node id="a""#, r#"Node id="b" n=1"#, "-RELATED-> w=0.5"]
         );
         assert_eq!(alone.ends, ["b>a"]);
-        let named = outcome(&content, "--nodes @f=P --relationships @f=R").await;
+        let named = outcome(&content, "--nodes @f=P --relationships @f=R");
         assert_eq!(named, r#"P id="a"; P id="b" n=1; -R-> w=0.5"#);
     }
 }
 
-#[tokio::test]
-async fn a_node_without_an_id_is_named_by_its_position() {
+#[test]
+fn a_node_without_an_id_is_named_by_its_position() {
     let content = r#"{"nodes":[{"name":"a"},{"name":"b"}],"links":[{"source":1,"target":0}]}"#;
-    let loaded = text(content, "--nodes @f=P").await.unwrap();
+    let loaded = text(content, "--nodes @f=P").unwrap();
     assert_eq!(loaded.graph, [r#"P id=0 name="a""#, r#"P id=1 name="b""#, "-RELATED->"]);
     assert_eq!(loaded.ends, ["1>0"]);
     let by_name = content.replace(":1", r#":"b""#).replace(":0", r#":"a""#);
-    assert_eq!(text(&by_name, "@f --id-column name").await.unwrap().ends, ["b>a"]);
+    assert_eq!(text(&by_name, "@f --id-column name").unwrap().ends, ["b>a"]);
 }
 
-#[tokio::test]
-async fn json_lines_may_have_a_key_named_links() {
+#[test]
+fn json_lines_may_have_a_key_named_links() {
     let lines = "{\"id\":1,\"links\":[{\"a\":1}]}\n{\"id\":2}\n";
-    assert_eq!(outcome(lines, "@f").await, r#"Node id=1 links=[{"a":1}]; Node id=2"#);
-    let one_line = of_files(&[("f.jsonl", r#"{"id":1,"nodes":[{"id":2}]}"#)], "@f.jsonl").await;
+    assert_eq!(outcome(lines, "@f"), r#"Node id=1 links=[{"a":1}]; Node id=2"#);
+    let one_line = of_files(&[("f.jsonl", r#"{"id":1,"nodes":[{"id":2}]}"#)], "@f.jsonl");
     assert_eq!(one_line.unwrap().graph, [r#"Node id=1 nodes=[{"id":2}]"#]);
 }
 
-#[tokio::test]
-async fn other_json_is_refused() {
+#[test]
+fn other_json_is_refused() {
     for (content, command, expected) in [
         ("[[1,2],[2,3]]", "--edge-list @f", "the file is JSON, but neither"),
         (r#"[{"id":1},"x"]"#, "@f", "neither a node nor a relationship"),
@@ -77,6 +77,6 @@ async fn other_json_is_refused() {
         ),
         (r#"{"nodes":[{"id":1}]}"#, "--edge-list @f", "load it by itself"),
     ] {
-        assert_has(&outcome(content, command).await, expected);
+        assert_has(&outcome(content, command), expected);
     }
 }

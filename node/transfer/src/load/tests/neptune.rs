@@ -2,8 +2,8 @@
 
 use super::*;
 
-#[tokio::test]
-async fn the_gremlin_format_follows_the_rules_of_neptune() {
+#[test]
+fn the_gremlin_format_follows_the_rules_of_neptune() {
     for (content, expected) in [
         ("~id,~label,name\nv1,A;B, x \n", r#"A+B name="x" ~id="v1""#),
         ("\"~id\",\"name\"\n\"v1\",\"\"\n", r#"vertex name="" ~id="v1""#),
@@ -25,29 +25,24 @@ async fn the_gremlin_format_follows_the_rules_of_neptune() {
             r#"vertex born=DateTime(1965-02-01T00:00:00Z) ~id="v1"; vertex born=DateTime(1965-02-01T09:01:30Z) ~id="v2""#,
         ),
     ] {
-        assert_eq!(outcome(content, "@f").await, expected, "{content:?}");
+        assert_eq!(outcome(content, "@f"), expected, "{content:?}");
     }
     let tables = [("n.csv", "~id\nv1\nv2\n"), ("r.csv", "~id,~from,~to\ne1,v2,v1\n")];
-    let loaded = of_files(&tables, "@").await.unwrap();
+    let loaded = of_files(&tables, "@").unwrap();
     assert_eq!(loaded.graph[2], r#"-edge-> ~id="e1""#);
     assert_eq!(loaded.ends, ["v2>v1"]);
     let typed = [tables[0], ("r.csv", "~id,~from,~to,~label,km:Int\n7,v1,v1,route,0\n")];
-    assert_eq!(
-        of_files(&typed, "@").await.unwrap().graph[2],
-        r#"-route-> km=0 ~id="7""#
-    );
+    assert_eq!(of_files(&typed, "@").unwrap().graph[2], r#"-route-> km=0 ~id="7""#);
 }
 
-#[tokio::test]
-async fn a_relationship_of_the_open_cypher_format_has_an_id() {
+#[test]
+fn a_relationship_of_the_open_cypher_format_has_an_id() {
     for (id, expected) in [
         (":ID", "-R-> on=Date(2020-01-02)"),
         ("key:ID", r#"-R-> key="e1" on=Date(2020-01-02)"#),
     ] {
         let edges = format!("{id},:START_ID,:END_ID,:TYPE,on:LocalDate\ne1,b,a,R,2020-01-02\n");
-        let loaded = of_files(&[("n.csv", "id:ID\na\nb\n"), ("r.csv", &edges)], "@")
-            .await
-            .unwrap();
+        let loaded = of_files(&[("n.csv", "id:ID\na\nb\n"), ("r.csv", &edges)], "@").unwrap();
         assert_eq!(loaded.graph[2], expected);
         assert_eq!(loaded.ends, ["b>a"]);
     }

@@ -1,8 +1,18 @@
 //! Batches, bad rows, and sinks that fail or answer late.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
+
+use kotoba_terminal::pace::Pace;
 
 use super::*;
+
+fn pipeline<S>(sink: S, batch: usize) -> Pipeline<S> {
+    let mut pipeline = Pipeline::new(sink, 4, None, Progress::silent());
+    pipeline.sender.pace = Pace::new(4, Duration::ZERO);
+    pipeline.batch = batch;
+    pipeline
+}
 
 fn plan_of(folder: &TempDir) -> Plan {
     plan_in(folder.path(), "@").unwrap()
@@ -20,7 +30,7 @@ async fn a_batch_has_the_size_asked_for_unless_its_texts_are_long() {
     let long = files(&[("n.csv", &format!(":ID,text\n1,{row}\n2,{row}\n3,{row}\n"))]);
     for (folder, expected) in [(numbered_nodes(405), vec![5, 200, 200]), (long, vec![1, 2])] {
         let memory = Memory::default();
-        pipeline(&memory, 200, 0).run(plan_of(&folder)).await.unwrap();
+        pipeline(&memory, 200).run(plan_of(&folder)).await.unwrap();
         let mut batches = memory.batches.into_inner().unwrap();
         batches.sort_unstable();
         assert_eq!(batches, expected);
@@ -37,7 +47,7 @@ async fn relationships_are_sent_in_the_order_of_their_slots() {
         entity: (node * 16) << 51,
     };
     let memory = Memory::default();
-    let mut load = pipeline(&memory, 64, 0);
+    let mut load = pipeline(&memory, 64);
     load.existing = (0..64).map(known).collect();
     load.run(plan_of(&dir)).await.unwrap();
     let edges = memory.edges.lock().unwrap();
@@ -45,17 +55,16 @@ async fn relationships_are_sent_in_the_order_of_their_slots() {
     assert!(sources.len() == 64 && sources.is_sorted(), "{sources:?}");
 }
 
-#[tokio::test]
-async fn bad_rows_are_left_out_up_to_the_limit() {
-    let nodes = b":ID,age:int\na,1\nb,x\na,2\n\xff,3\nd,4,5\n,6\ne,7\n";
+#[test]
+fn bad_rows_are_left_out_up_to_the_limit() {
     let dir = files(&[("r.csv", ":START_ID,:END_ID,:TYPE\na,e,T\na,b,T\n")]);
+    let nodes = b":ID,age:int\na,1\nb,x\na,2\n\xff,3\nd,4,5\n,6\ne,7\n";
     fs::write(dir.path().join("n.csv"), nodes).unwrap();
-    let mut lenient = pipeline(DryRun::default(), 10, 6);
-    lenient.run(plan_of(&dir)).await.unwrap();
-    assert_eq!(lenient.summary.totals(), "2 nodes, 1 relationships");
-    assert_eq!(lenient.summary.skipped, 6);
-    let error = pipeline(DryRun::default(), 10, 5).run(plan_of(&dir)).await.unwrap_err();
-    assert!(error.to_string().contains("r.csv:3: no node has id \"b\""), "{error}");
+    let load = |limit| load_in(dir.path(), &format!("@ --skip-bad-rows --max-bad-rows {limit}"));
+    let loaded = load(6).unwrap();
+    assert_eq!(loaded.graph, ["age=1", "age=7", "-T->"]);
+    assert_eq!(loaded.summary.skipped, 6);
+    assert_has(&load(5).unwrap_err(), "r.csv:3: no node has id \"b\"");
 }
 
 #[tokio::test]
@@ -65,7 +74,7 @@ async fn an_unknown_outcome_aborts_and_names_the_rows() {
         fails_at: Some("25"),
         ..Memory::default()
     };
-    let mut pipeline = pipeline(&memory, 10, 0);
+    let mut pipeline = pipeline(&memory, 10);
     let error = pipeline.run(plan_of(&dir)).await.unwrap_err();
     assert_has(&error.to_string(), "n.csv:22-31: the outcome of the write is unknown");
     let sent = memory.batches.lock().unwrap().len();
@@ -100,7 +109,7 @@ impl Sink for &Slow {
 async fn an_open_outcome_is_asked_for_again_under_the_same_number() {
     let dir = numbered_nodes(60);
     let slow = Slow::default();
-    let mut load = pipeline(&slow, 10, 0);
+    let mut load = pipeline(&slow, 10);
     load.sender.pace = Pace::new(4, Duration::from_secs(60));
     load.run(plan_of(&dir)).await.unwrap();
     assert_eq!(load.summary.totals(), "60 nodes, 0 relationships");

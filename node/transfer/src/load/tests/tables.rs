@@ -5,47 +5,47 @@ use super::*;
 /// The strings that each writer was given as a list.
 const STRINGS: &str = r#"s=["a","b c","it's","q\"x","x,y","a;b","","NULL"," s ","b\\s","[z]"]"#;
 
-#[tokio::test]
-async fn the_csv_of_pandas_gives_its_values() {
+#[test]
+fn the_csv_of_pandas_gives_its_values() {
     let expected = [
         "at=DateTime(2024-07-01T00:30:00.123456789+02:00)",
         r#"f=[1.0,"NaN"] i=[80,443,null] id="1" n=1"#,
         STRINGS,
         r#"scalars=[1.5,2.0] took=Duration(P0M-1DT81000S) words=["a","b c"]"#,
     ];
-    assert_eq!(written("@pandas.csv").await.graph, [expected.join(" ")]);
+    assert_eq!(written("@pandas.csv").graph, [expected.join(" ")]);
 }
 
-#[tokio::test]
-async fn the_csv_of_postgresql_gives_its_values() {
+#[test]
+fn the_csv_of_postgresql_gives_its_values() {
     let expected = [
         r#"b=[true,false] by=Bytes(0061ff) e=[] f=[1.5,"NaN","-inf"] i=[80,443] id="1""#,
         r#"iv=Duration(P14M-3DT14706.5S) j={"a":1} l=["2024-01-02T03:04:05"]"#,
         STRINGS,
         "t=true ts=DateTime(2024-07-01T00:30:00.5+02:00) tz=Time(10:00:00+02:00)",
     ];
-    assert_eq!(written("@postgres.csv").await.graph, [expected.join(" ")]);
+    assert_eq!(written("@postgres.csv").graph, [expected.join(" ")]);
 }
 
-#[tokio::test]
-async fn the_csv_of_duckdb_and_spark_gives_its_values_or_a_warning() {
+#[test]
+fn the_csv_of_duckdb_and_spark_gives_its_values_or_a_warning() {
     let node = |padded| {
         let strings = format!(r#"empty="" i=[80,null] id="1" padded="{padded}" {STRINGS}"#);
         format!(r#"d=["2024-01-02"] {strings} took=Duration(P14M3DT14706.5S)"#)
     };
-    let kept = written("@duckdb.csv").await;
+    let kept = written("@duckdb.csv");
     assert_eq!(kept.graph, [node(" x ")]);
     kept.assert_says(&[r#"column "padded": the spaces around strings are kept unless you add --trim-strings"#]);
-    assert_eq!(written("@duckdb.csv --keep-spaces").await.graph, [node(" x ")]);
-    assert_eq!(written("@duckdb.csv --trim-strings").await.graph, [node("x")]);
+    assert_eq!(written("@duckdb.csv --keep-spaces").graph, [node(" x ")]);
+    assert_eq!(written("@duckdb.csv --trim-strings").graph, [node("x")]);
 
-    let spark = written("@spark.csv").await;
+    let spark = written("@spark.csv");
     assert_eq!(spark.graph, [r#"id="1" path="a\\\\b,c" s=["a","b c",null]"#]);
     spark.assert_says(&[r#"column "path": doubled backslashes"#]);
 }
 
-#[tokio::test]
-async fn a_list_in_brackets_is_read() {
+#[test]
+fn a_list_in_brackets_is_read() {
     for (header, field, expected) in [
         ("v:string[]", "['web', 'mail']", r#"v=["web","mail"]"#),
         ("v:string[]", r#"["shell"]"#, r#"v=["shell"]"#),
@@ -66,28 +66,28 @@ async fn a_list_in_brackets_is_read() {
         (":LABEL", ";:Person", ":Person"),
         (":LABEL", "schema:Person", "schema:Person"),
     ] {
-        assert_eq!(column(header, &[field], "").await.unwrap().graph, [expected], "{field}");
+        assert_eq!(column(header, &[field], "").unwrap().graph, [expected], "{field}");
     }
     let vector = "v:vector{coordinateType:float,dimensions:2}";
     assert_eq!(
-        column(vector, &["[0.5, 2]"], "").await.unwrap().graph,
-        column(vector, &["0.5;2"], "").await.unwrap().graph
+        column(vector, &["[0.5, 2]"], "").unwrap().graph,
+        column(vector, &["0.5;2"], "").unwrap().graph
     );
 }
 
-#[tokio::test]
-async fn brackets_that_may_be_text_stay_unless_their_column_shows_otherwise() {
-    let lists = column("v:string[]", &["[a]", "[a, b]"], "").await.unwrap();
+#[test]
+fn brackets_that_may_be_text_stay_unless_their_column_shows_otherwise() {
+    let lists = column("v:string[]", &["[a]", "[a, b]"], "").unwrap();
     assert_eq!(lists.graph, [r#"v=["a","b"]"#, r#"v=["a"]"#]);
-    let texts = column("v:string[]", &["[draft]", "[a, b]", "a;b"], "").await.unwrap();
+    let texts = column("v:string[]", &["[draft]", "[a, b]", "a;b"], "").unwrap();
     assert_eq!(texts.graph, [r#"v=["[a, b]"]"#, r#"v=["[draft]"]"#, r#"v=["a","b"]"#]);
     texts.assert_says(&["f:2: column \"v\": brackets are loaded as part of the text"]);
-    let verbatim = column("v:string[]{verbatim:true}", &["['a']"], "").await.unwrap();
+    let verbatim = column("v:string[]{verbatim:true}", &["['a']"], "").unwrap();
     assert_eq!(verbatim.graph, [r#"v=["['a']"]"#]);
 }
 
-#[tokio::test]
-async fn a_list_is_not_taken_for_one_number() {
+#[test]
+fn a_list_is_not_taken_for_one_number() {
     for (header, field, expected) in [
         ("v:int[]", "80,443,636", "use --array-delimiter ','"),
         ("v:int[]", "80 443 636", "use --array-delimiter ' '"),
@@ -102,7 +102,7 @@ async fn a_list_is_not_taken_for_one_number() {
         ("v:string[]{brackets:true}", "[('a', 1), ('b', 2)]", "not a flat list"),
         ("v:int[]", "[1 234, 5]", "is not one number"),
     ] {
-        assert_has(&column(header, &[field], "").await.unwrap_err(), expected);
+        assert_has(&column(header, &[field], "").unwrap_err(), expected);
     }
     for (header, field, options, expected) in [
         ("v:int[]", "80,443,636", "--array-delimiter ,", "v=[80,443,636]"),
@@ -111,24 +111,24 @@ async fn a_list_is_not_taken_for_one_number() {
         ("v:int[]", "1,000,000;2", "", "v=[1000000,2]"),
         ("v:float[]", "1,5", "--decimal comma", "v=[1.5]"),
     ] {
-        assert_eq!(column(header, &[field], options).await.unwrap().graph, [expected]);
+        assert_eq!(column(header, &[field], options).unwrap().graph, [expected]);
     }
 }
 
-#[tokio::test]
-async fn a_value_that_may_be_changed_is_named() {
+#[test]
+fn a_value_that_may_be_changed_is_named() {
     for (header, field, expected) in [
         ("v", r"\N", "use --null"),
         ("v:json", "[18446744073709551616]", "64 bits"),
     ] {
-        column(header, &[field], "").await.unwrap().assert_says(&[expected]);
+        column(header, &[field], "").unwrap().assert_says(&[expected]);
     }
     let exact = r#"[-9223372036854775808, " 18446744073709551616", 0.18446744073709551616]"#;
-    assert_eq!(column("v:json", &[exact], "").await.unwrap().said, "");
+    assert_eq!(column("v:json", &[exact], "").unwrap().said, "");
 }
 
-#[tokio::test]
-async fn strings_are_loaded_as_they_are_written() {
+#[test]
+fn strings_are_loaded_as_they_are_written() {
     for (content, options, expected) in [
         (
             "id,s,n\n 1 ,  indented , 2 \n , , \n",
@@ -147,30 +147,30 @@ async fn strings_are_loaded_as_they_are_written() {
         ("\"id\",\"s\"\n\"1\",\"\"\n", "", "Node id=1"),
         ("id,s\n1,\"\"\n", " --null=", "Node id=1"),
     ] {
-        assert_eq!(outcome(content, &format!("@f{options}")).await, expected, "{content:?}");
+        assert_eq!(outcome(content, &format!("@f{options}")), expected, "{content:?}");
     }
-    let edges = outcome("1,1,  a \n1, 1,\"\"\n", "--edge-list @f").await;
+    let edges = outcome("1,1,  a \n1, 1,\"\"\n", "--edge-list @f");
     assert_eq!(
         edges,
         r#"Node id=1; -RELATED-> column_3="  a "; -RELATED-> column_3="""#
     );
 }
 
-#[tokio::test]
-async fn keeping_spaces_changes_nothing_else() {
+#[test]
+fn keeping_spaces_changes_nothing_else() {
     let content = "id:ID, a, n:int, b\n1, x\\\\ , 2 ,\"y\\\\\"\" \\\"\n,,,\n \n";
     let expected = r#"a=" x\\\\ " b="y\\\\\" \\" id="1" n=2"#;
-    assert_eq!(text(content, "@f --keep-spaces").await.unwrap().graph, [expected]);
-    let trimmed = text(content, "@f").await.unwrap();
+    assert_eq!(text(content, "@f --keep-spaces").unwrap().graph, [expected]);
+    let trimmed = text(content, "@f").unwrap();
     assert_eq!(trimmed.graph, [expected.replace(r#"" x\\\\ ""#, r#""x\\\\""#)]);
 }
 
-#[tokio::test]
-async fn the_csv_of_apoc_names_values_in_the_columns_of_the_other_kind() {
+#[test]
+fn the_csv_of_apoc_names_values_in_the_columns_of_the_other_kind() {
     let content = "_id,_labels,name,_start,_end,_type,since\n1,:A, x ,,,,1833\n";
-    let loaded = text(content, "@f --keep-spaces").await.unwrap();
+    let loaded = text(content, "@f --keep-spaces").unwrap();
     assert_eq!(loaded.graph, [r#"A name=" x ""#]);
     loaded.assert_says(&["f:2: a node has values after the column _start"]);
-    let said = load_in(&sample(""), "@apoc.csv").await.unwrap().said;
+    let said = load_in(&sample(""), "@apoc.csv").unwrap().said;
     assert!(!said.contains("a node has values"), "{said}");
 }

@@ -18,6 +18,7 @@ built=${CARGO_TARGET_DIR:-target}/$target/$profile
 
 # macOS has neither static programs nor objcopy.
 is_linux() { [[ $target == *-linux-* ]]; }
+has_glibc() { [[ $target == *-linux-gnu* ]]; }
 
 # resolver.c needs the services `files` and `dns` in the C library itself. Before 2.34, glibc had them in modules.
 check_glibc() {
@@ -30,7 +31,8 @@ check_glibc() {
 
 build() {
   local flags=${RUSTFLAGS:-}
-  if is_linux; then flags+=" -C target-feature=+crt-static -C link-arg=-fPIE -C link-arg=scripts/resolver.c"; fi
+  if is_linux; then flags+=" -C target-feature=+crt-static"; fi
+  if has_glibc; then flags+=" -C link-arg=-fPIE -C link-arg=scripts/resolver.c"; fi
   RUSTFLAGS=$flags cargo build --profile "$profile" --locked --target "$target" --timings --bins "$@"
 }
 
@@ -51,7 +53,7 @@ copy_to_folder() {
   done
 }
 
-if [[ $target == *-linux-gnu* ]]; then check_glibc; fi
+if has_glibc; then check_glibc; fi
 
 # The groups are built separately, because the libraries for Kubernetes would add features to those of the database.
 for group in "${groups[@]}"; do

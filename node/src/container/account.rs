@@ -5,26 +5,37 @@ use std::os::unix::fs::{MetadataExt, chown, lchown};
 use std::path::Path;
 
 use anyhow::Context;
-use nix::unistd::{Gid, Uid, setgid, setgroups, setuid};
+use nix::unistd::{Gid, Uid, getgroups, setgid, setgroups, setuid};
 
 /// The user id and the group id of Neo4j's image.
 const ID: u32 = 7474;
 
-/// Does nothing unless this process is root and may change its group, which a container without capabilities may not.
+/// Gives up the rights of root, unless the container lacks a capability for that or the volume refuses a new owner.
 ///
-/// Of the volume, only its root and the member's folder change their owner.
+/// Of the volume, only its root and the member's folder change their owner. The groups that the container was given remain.
 pub fn leave_root(volume: &Path, data_dir: &Path) -> anyhow::Result<()> {
-    if !Uid::effective().is_root() || setgroups(&[]).is_err() || setgid(Gid::from_raw(ID)).is_err() {
+    if !is_root() || change_groups().is_err() {
         return Ok(());
     }
-    let take_over = || {
-        std::fs::create_dir_all(data_dir)?;
-        hand_over(data_dir)?;
-        chown(volume, Some(ID), Some(ID))
-    };
-    let advice = "run the container as a user who may write to the volume";
-    take_over().with_context(|| format!("cannot give {} to the user {ID}: {advice}", volume.display()))?;
-    setuid(Uid::from_raw(ID)).with_context(|| format!("cannot become the user {ID}: {advice}"))
+    let handed_over = std::fs::create_dir_all(data_dir)
+        .and_then(|()| hand_over(data_dir))
+        .and_then(|()| chown(volume, Some(ID), Some(ID)));
+    // Without the capability DAC_OVERRIDE, root cannot enter what an earlier start has handed over.
+    if handed_over.is_err() && !volume.metadata().is_ok_and(|metadata| metadata.uid() == ID) {
+        return Ok(());
+    }
+    setuid(Uid::from_raw(ID)).with_context(|| format!("cannot become the user {ID}: run the container as that user"))
+}
+
+pub fn is_root() -> bool {
+    Uid::effective().is_root()
+}
+
+fn change_groups() -> nix::Result<()> {
+    let mut groups = getgroups()?;
+    groups.retain(|group| group.as_raw() != 0);
+    setgroups(&groups)?;
+    setgid(Gid::from_raw(ID))
 }
 
 /// Changes the owner of a file, or of a folder with all its contents. It follows no symbolic link.

@@ -8,6 +8,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
+use kotoba_proto::v1;
 use kotoba_state::meta::ClientTls;
 use tracing::{info, warn};
 
@@ -95,6 +96,9 @@ impl Container {
                 self.variables.ignored.join(", ")
             );
         }
+        if account::is_root() {
+            warn!("the database runs as root, because it cannot change its user or the owner of its volume");
+        }
         raise_open_files();
         let member = Member::start(self.config.clone()).await?;
         let process = member.process.clone();
@@ -124,10 +128,12 @@ impl Container {
             return Ok(());
         }
         let running = member.process.running().context("the member has stopped")?;
-        let requires_tls = running.catalogue.get().access.client_tls == ClientTls::Required;
+        let policy = running.catalogue.get().access.client_tls;
         // The user comes last, so that an interrupted first start is repeated in full.
-        if !self.has_own_certificates && !requires_tls {
-            administrator.accept_passwords_without_tls().await?;
+        match (policy, self.has_own_certificates) {
+            (ClientTls::Offered, false) => administrator.set_client_tls(v1::ClientTls::Insecure).await?,
+            (ClientTls::Insecure, true) => administrator.set_client_tls(v1::ClientTls::Offered).await?,
+            (ClientTls::Offered | ClientTls::Insecure | ClientTls::Required, _) => {}
         }
         match &self.variables.auth {
             Auth::Password(password) => administrator.set_password(password).await,

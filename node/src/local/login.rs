@@ -85,10 +85,10 @@ impl Administrator {
         Ok(self.0.set_user(request).await?)
     }
 
-    pub async fn accept_passwords_without_tls(&self) -> anyhow::Result<()> {
+    pub async fn set_client_tls(&self, client_tls: ClientTls) -> anyhow::Result<()> {
         let request = SetPolicyRequest {
             anonymous: Role::Unspecified.into(),
-            client_tls: ClientTls::Insecure.into(),
+            client_tls: client_tls.into(),
         };
         Ok(self.0.set_policy(request).await?)
     }

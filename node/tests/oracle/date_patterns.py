@@ -228,13 +228,15 @@ def loose_parts(random: Random, moment: datetime) -> list[Part]:
     return random.sample(parts, random.randint(1, 6))
 
 
-def answers_beyond_neo4j(read: set[str], wanted: set[str]) -> bool:
-    """Returns whether convertFormat may write letters that Neo4j refuses, after it has read these."""
+def is_known_to_differ(read: set[str], wanted: set[str]) -> bool:
+    """Returns whether only one of the databases may write some wanted letter after strict reading of these letters."""
     has_date = any(read >= set(letters) for letters in ("yMd", "yD", "YwE"))
     has_hour = "H" in read or read >= set("ha")
     has_time = has_hour and ("s" not in read or "m" in read) and ("S" not in read or "s" in read)
     names_period = read in [set(letters) for letters in ("y", "yM", "Y", "Yw")] or (has_date and not read & set("HhamsS"))
     derived = (set() if has_date else set("y")) | (set() if has_time else set("ha"))
+    if not has_date and read >= set("DE") and "w" not in read:
+        derived.add("w")
     return bool(wanted & derived) or (names_period and not wanted <= read)
 
 
@@ -249,11 +251,18 @@ def pair_statement(random: Random) -> str:
     source = joined(random, parts, ["-", "/", " "])
     target = joined(random, targets, [".", " "]).pattern
     arguments = f'"{source.text}", "{source.pattern}"'
-    if function == "convertFormat" and not answers_beyond_neo4j(letters, {part.pattern[0] for part in targets}):
-        return f'apoc.date.convertFormat({arguments}, "{target}")'
+    invents_time = "a" in letters and not letters & set("Hh")
+    can_read_strictly = not invents_time and not letters >= set("yYwE")
     # Without a week, Y has another meaning in lenient reading than in Neo4j.
-    if function in ("convertFormat", "fields") or ("Y" in letters and "w" not in letters):
+    can_read_leniently = "Y" not in letters or "w" in letters
+    if not (can_read_strictly if function in ("convertFormat", "fields") else can_read_leniently):
+        return pair_statement(random)
+    if function == "fields":
         return f"apoc.date.fields({arguments})"
+    if function == "convertFormat":
+        if is_known_to_differ(letters, {part.pattern[0] for part in targets}):
+            return pair_statement(random)
+        return f'apoc.date.convertFormat({arguments}, "{target}")'
     if function == "parse":
         return f'apoc.date.format(apoc.date.parse("{source.text}", "ms", "{source.pattern}"), "ms", "{target}")'
     return f'apoc.temporal.format(apoc.temporal.toZonedTemporal({arguments}), "{target}")'

@@ -157,7 +157,7 @@ impl Builtin {
 
     /// Returns whether a call of the procedure concerns more than the graph and the jobs of its database.
     pub fn reaches_beyond_graph(&self, is_in_body: bool) -> bool {
-        const PREFIXES: [&str; 17] = [
+        const PREFIXES: [&str; 18] = [
             "apoc.cypher.runSchema",
             "apoc.load.",
             "apoc.schema.assert",
@@ -165,6 +165,7 @@ impl Builtin {
             "db.awaitIndex",
             "db.clearQueryCaches",
             "db.index.vector.createNodeIndex",
+            "db.stats.clear",
             "dbms.killConnections",
             "dbms.listConnections",
             "dbms.routing.",

@@ -74,6 +74,8 @@ pub struct Exchange {
     pub outcome: Option<BatchOutcome>,
     /// Whether the statement reads at a later snapshot than its first. If so, a row can hold an entity that no longer exists.
     pub has_begun: bool,
+    /// Whether the work of a batch is running. It may be rolled back or repeated apart from its statement.
+    pub is_working: bool,
     /// See [`BatchOutcome::Again`]. A batch does not read the ends of its new relationships, because it would then conflict with
     /// every update of them.
     pub deleted_node: Option<EntityId>,
@@ -237,7 +239,7 @@ pub async fn commit_batch<'a, T>(
 ) -> Result<std::result::Result<T, String>> {
     let counters = *lock(&context.counters);
     loop {
-        let ran = match work().await {
+        let ran = match as_batch(context, work()).await {
             Ok(result) => update::check_deleted_nodes(context).await.map(|()| result),
             failed => failed,
         };
@@ -259,6 +261,13 @@ pub async fn commit_batch<'a, T>(
             BatchOutcome::Committed => {}
         }
     }
+}
+
+async fn as_batch<T>(context: &Context, work: impl Future<Output = T>) -> T {
+    lock(&context.batch).is_working = true;
+    let result = work.await;
+    lock(&context.batch).is_working = false;
+    result
 }
 
 enum Ending {

@@ -407,6 +407,10 @@ impl Context {
         self.plan.has_batches && !lock(&self.batch).has_begun
     }
 
+    pub fn is_in_batch(&self) -> bool {
+        lock(&self.batch).is_working
+    }
+
     /// Whether the transaction has deleted an entity that it had found.
     pub fn is_deleted(&self, entity: &Entity) -> bool {
         lock(&self.changes).record(entity) == Some(None) || self.last_records.contains_key(&entity.id())

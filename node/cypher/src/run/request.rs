@@ -88,7 +88,10 @@ pub enum Request {
         rows: Option<Vec<Row>>,
     },
     /// The reply is [`Reply::Maps`].
-    Automation(Box<AutomationRequest>),
+    Automation {
+        request: Box<AutomationRequest>,
+        is_in_batch: bool,
+    },
 }
 
 /// A request about the connections of clients.

@@ -104,8 +104,9 @@ impl Gateway {
     pub fn list_transactions(&self, request: &ListTransactionsRequest) -> Vec<Properties> {
         let all = Vec::from_iter(self.activities.all().values().cloned());
         let visible = all.iter().filter(|activity| {
-            // A client with a member's certificate has no name either, but its transactions are not those of anonymous clients.
-            let is_own = activity.user == request.user && !(activity.user.is_empty() && activity.is_admin);
+            // A trigger and a client with a member's certificate have no name either, but they are not anonymous clients.
+            let is_privileged = activity.is_admin || activity.duty.is_some();
+            let is_own = activity.user == request.user && !(activity.user.is_empty() && is_privileged);
             request.all_users || is_own || request.databases.iter().any(|name| **name == *activity.database)
         });
         if request.terminate.is_empty() {

@@ -306,6 +306,8 @@ impl Session {
             let usage = self.gateway.usage_of_call(without_literals.clone());
             let shown = match &plan.command {
                 Some(Command::Administration(command)) => command.shown_text().unwrap_or(&statement.text),
+                // Only an admin may read the statement of a trigger. The metadata of the transaction name the trigger.
+                _ if matches!(self.duty, Some(Duty::Trigger { .. })) => "",
                 _ if may_have_credentials => &*without_literals,
                 _ => &statement.text,
             };

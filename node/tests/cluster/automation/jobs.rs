@@ -88,7 +88,7 @@ fn an_error_ends_a_job_unless_cancel_on_error_is_false() {
 }
 
 #[test]
-fn jobs_and_triggers_can_only_read_and_write_their_graph() {
+fn jobs_and_triggers_can_only_use_the_graph_and_the_jobs_of_their_database() {
     simulate(async {
         const ONLY_ITS_GRAPH: &str = "can only use the graph and the jobs of its database";
         let cluster = Cluster::of(1).await;
@@ -242,5 +242,36 @@ fn the_job_of_a_trigger_exists_only_if_its_transaction_commits() {
         assert_eq!(shop.query(&job_status("for 4", "name")), "");
         let too_many = "UNWIND range(10, 50) AS k CREATE (:Item {k: k, divisor: 1})";
         shop.assert_refused(too_many, "at most 32 jobs");
+    });
+}
+
+#[test]
+fn a_job_cannot_create_a_job_inside_a_batch() {
+    simulate(async {
+        let cluster = Cluster::of(1).await;
+        let mut shop = Database::new_shop(&cluster).await;
+        let batch = "UNWIND [1] AS k CALL (k) { CALL apoc.periodic.submit('inner', 'RETURN 1') YIELD name FINISH }";
+        for ending in ["IN TRANSACTIONS", "IN 2 CONCURRENT TRANSACTIONS"] {
+            shop.submit("outer", &format!("{batch} {ending}"));
+            let status = job_status("outer", "state, error CONTAINS 'inside a batch'");
+            shop.wait_for(&status, "'failed', true").await;
+            assert_eq!(shop.query(&job_status("inner", "name")), "");
+        }
+    });
+}
+
+#[test]
+fn a_run_that_only_creates_a_job_is_not_repeated_after_a_crash() {
+    simulate(async {
+        let mut cluster = Cluster::of(1).await;
+        let mut shop = Database::new_shop(&cluster).await;
+        shop.repeat("daily", "CALL apoc.periodic.submit('mail', 'CREATE (:Mail)')", 86_400);
+        shop.wait_for(&job_status("mail", "state"), "'done'").await;
+        cluster.crash_all(&[1]).await;
+        cluster.start(1).await;
+        cluster.ready().await;
+        let mut shop = Database::at(&cluster, 1, "shop");
+        shop.wait_for_turns().await;
+        assert_eq!(shop.count("Mail"), 1);
     });
 }

@@ -11,7 +11,7 @@
 
 // DEFAULT apoc.periodic.cancel(name :: STRING) :: (name :: STRING, delay :: INTEGER, rate :: INTEGER, done :: BOOLEAN,
 //   cancelled :: BOOLEAN)
-// Removes a job. None of its transactions commits after this has returned.
+// Removes a job. None of its transactions commits after this has returned to a client.
 
 // DEFAULT apoc.periodic.list() :: (name :: STRING, delay :: INTEGER, rate :: INTEGER, done :: BOOLEAN,
 //   cancelled :: BOOLEAN)
@@ -27,7 +27,7 @@
 //   config = {} :: MAP) :: (name :: STRING, query :: STRING, selector :: MAP, params :: MAP, installed :: BOOLEAN,
 //   paused :: BOOLEAN)
 // Creates or replaces a [trigger](../automation.md#triggers). `selector` takes `phase`, and `config` takes `params`. It
-// needs the role `admin`, as do the procedures that drop, stop and start triggers.
+// needs the role `admin`, as do all procedures under `apoc.trigger`.
 
 // DBMS apoc.trigger.drop(databaseName :: STRING, name :: STRING) :: (name :: STRING, query :: STRING, selector :: MAP,
 //   params :: MAP, installed :: BOOLEAN, paused :: BOOLEAN)
@@ -47,7 +47,7 @@
 
 // DBMS apoc.trigger.show(databaseName :: STRING) :: (name :: STRING, query :: STRING, selector :: MAP, params :: MAP,
 //   installed :: BOOLEAN, paused :: BOOLEAN)
-// Lists the triggers of a database that the user may read.
+// Lists the triggers of a database.
 
 // DBMS apoc.trigger.list() :: (name :: STRING, query :: STRING, selector :: MAP, params :: MAP, installed :: BOOLEAN,
 //   paused :: BOOLEAN)

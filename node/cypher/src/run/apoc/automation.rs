@@ -49,7 +49,11 @@ const MAX_NAME_BYTES: usize = 255;
 const MAX_STORED_BYTES: usize = 8 << 10;
 
 async fn ask(call: &Invocation<'_>, request: AutomationRequest) -> Result<()> {
-    let reply = call.context.ask(Request::Automation(Box::new(request))).await;
+    let request = Request::Automation {
+        request: Box::new(request),
+        is_in_batch: call.context.is_in_batch(),
+    };
+    let reply = call.context.ask(request).await;
     for mut row in reply.into_maps() {
         let output = |name| row.remove(name).map(Datum::from).unwrap_or_default();
         let values = Vec::from_iter(call.builtin.output_names().map(output));

@@ -91,7 +91,8 @@ impl Batcher<'_> {
     async fn start(&mut self, batch: &[Row]) -> Result<Option<Started>> {
         let context = self.context;
         let earlier = mem::take(&mut *lock(&context.counters));
-        let ran = match update::apply(context, &self.batches.subquery, &[], batch.to_vec()).await {
+        let work = update::apply(context, &self.batches.subquery, &[], batch.to_vec());
+        let ran = match super::as_batch(context, work).await {
             Ok(output) => update::check_deleted_nodes(context).await.map(|()| output),
             failed => failed,
         };

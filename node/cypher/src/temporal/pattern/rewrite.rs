@@ -69,7 +69,7 @@ fn time_for(fields: &Fields, letter: char) -> Option<i64> {
         'K' | 'h' => 3_600 * hour.or(fields.get(Field::HourOfHalf))?,
         'm' => 60 * fields.get(Field::Minute)?,
         's' => fields.get(Field::Second)?,
-        'S' | 'f' | 'i' | 'n' => return fields.get(Field::Nanosecond),
+        'S' | 'f' | 'i' | 'n' => return fields.get(Field::Nanosecond).or(fields.get(Field::Second).and(Some(0))),
         _ => return None,
     };
     Some(seconds * SECOND)

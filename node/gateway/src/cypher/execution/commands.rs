@@ -94,6 +94,7 @@ impl Attempt {
     pub(super) async fn automate(
         &mut self,
         request: AutomationRequest,
+        is_in_batch: bool,
         statement: &Prepared,
     ) -> Result<Vec<Properties>, Failure> {
         let subject = self.automatic_subject();
@@ -105,6 +106,11 @@ impl Attempt {
         if description.is_some() && statement.is_read_only {
             let message = "the statement changes a job or a trigger, but its transaction is read-only";
             return Err(Failure::new(code::ACCESS_MODE, message));
+        }
+        if description.is_some() && subject.is_some() && is_in_batch {
+            let message =
+                "a job or a trigger cannot create or cancel a job inside a batch: call the procedure after the batches";
+            return Err(Failure::new(ErrorKind::ProcedureFailed.code(), message));
         }
         let deferred = self.deferred.as_deref();
         let answer = self
@@ -119,9 +125,9 @@ impl Attempt {
             AutomationAnswer::Change(gateway, change) if let Some(subject) = subject => {
                 let follow_up = match &mut self.follow_up {
                     Some(follow_up) => follow_up,
-                    none => none.insert(Box::new(FollowUp::new(gateway, subject)?)),
+                    none => none.insert(Box::new(FollowUp::new(gateway)?)),
                 };
-                follow_up.add(change)
+                follow_up.add(subject, change)
             }
             AutomationAnswer::Change(gateway, change) => {
                 statement.is_unrepeatable.fetch_or(!self.is_explicit, Ordering::Relaxed);

@@ -46,13 +46,17 @@ impl Attempt {
         if self.deadline.is_some_and(|deadline| Instant::now() >= deadline) {
             return Err(over_time().into());
         }
-        if self.transaction.changes.is_empty() && self.locking.locks.is_none() && self.follow_up.is_none() {
+        if self.has_nothing_to_commit() {
             return Ok(self.bookmark_of_reads());
         }
         let commit = run_to_completion(async move { Ok(self.write_within_budget().await?.finish().await) });
         commit
             .await
             .map_err(|error| Failure::new(code::UNKNOWN_OUTCOME, error))?
+    }
+
+    pub(super) fn has_nothing_to_commit(&self) -> bool {
+        self.transaction.changes.is_empty() && self.locking.locks.is_none() && self.follow_up.is_none()
     }
 
     async fn write_within_budget(mut self: Box<Self>) -> Result<Written, Lost> {
@@ -126,7 +130,17 @@ impl Attempt {
             CommitError::ConditionFailed(_) if has_claims => return Err(Failure::from(error).into()),
             CommitError::ConditionFailed(key) => conditions.iter().find(|end| end.key == *key).map(|end| end.id),
             CommitError::Conflict(_) | CommitError::Locked => None,
-            _ => return Err(Failure::from(error).into()),
+            _ => {
+                let failure = Failure::from(error);
+                if let Some(follow_up) = self
+                    .follow_up
+                    .as_ref()
+                    .filter(|_| failure.code == code::UNKNOWN_OUTCOME)
+                {
+                    follow_up.report_loss(&failure);
+                }
+                return Err(failure.into());
+            }
         };
         let wanted = self.transaction.read_set.locks_for_writing(&written);
         Err(Lost {

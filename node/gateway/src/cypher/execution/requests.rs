@@ -50,7 +50,9 @@ impl Attempt {
             return Err(only_its_graph());
         }
         let reply = match request {
-            Request::Automation(request) => Reply::Maps(Box::pin(self.automate(*request, &statement)).await?),
+            Request::Automation { request, is_in_batch } => {
+                Reply::Maps(Box::pin(self.automate(*request, is_in_batch, &statement)).await?)
+            }
             Request::OpenCsv { url, delimiter } => self.gateway.open_csv(self.client, &url, delimiter).await?,
             Request::ReadCsv(handle) => read_csv(handle).await?,
             Request::ReadText(request) => self.gateway.read_text(self.client, *request).await?,

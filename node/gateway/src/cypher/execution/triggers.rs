@@ -15,7 +15,6 @@ use tokio::time::Instant;
 
 use super::replay::Inputs;
 use super::{Attempt, Prepared, Progress, SHORT_BYTES, now};
-use crate::cypher::activity::Activity;
 use crate::cypher::automation::{Committed, Duty, DutyRights, FollowUp, Subject, trigger_parameters};
 use crate::cypher::contention::Fingerprint;
 use crate::cypher::{Failure, code};
@@ -31,15 +30,15 @@ pub(super) struct CommitRules {
 /// A committed transaction. Its later triggers run when the commit has given back its memory, which they may need.
 pub(super) struct Written {
     timestamp: Timestamp,
-    follow_up: Option<(Box<FollowUp>, Arc<Activity>)>,
+    follow_up: Option<Box<FollowUp>>,
     later_triggers: Option<Box<Committed>>,
 }
 
 impl Written {
     /// Returns the client's bookmark.
     pub async fn finish(self) -> Timestamp {
-        if let Some((follow_up, activity)) = self.follow_up {
-            Box::pin(follow_up.store(activity.duty.as_ref())).await;
+        if let Some(follow_up) = self.follow_up {
+            Box::pin(follow_up.store()).await;
         }
         match self.later_triggers {
             Some(committed) => committed.fire().await,
@@ -51,7 +50,7 @@ impl Written {
 impl Attempt {
     /// Chooses the schema of the commit, and runs its triggers of the phase `before`. A fence stops the commit if it is outdated.
     pub async fn before_commit(mut self: Box<Self>) -> Result<Box<Self>, Failure> {
-        let has_nothing = self.transaction.changes.is_empty() && self.locking.locks.is_none();
+        let has_nothing = self.has_nothing_to_commit();
         if has_nothing && self.activity.duty.is_none() {
             return Ok(self);
         }
@@ -215,10 +214,7 @@ impl Attempt {
     pub(super) fn written(&mut self, rules: Option<CommitRules>, timestamp: Timestamp) -> Written {
         Written {
             timestamp,
-            follow_up: self
-                .follow_up
-                .take()
-                .map(|follow_up| (follow_up, self.activity.clone())),
+            follow_up: self.follow_up.take(),
             later_triggers: rules.and_then(|rules| self.later_triggers(rules, timestamp)),
         }
     }

@@ -468,6 +468,8 @@ impl Peer {
 
     /// Every member knows every database that a bookmark could wait for, or asks the leader for it.
     async fn route(&mut self, context: Metadata, extra: Metadata) -> Result<Metadata, Failure> {
+        // A driver looks for the table under the name that it has asked for.
+        let asks_for_empty_name = self.omits_impersonation && extra.get("db") == Some(&"".into());
         let mut fields = Fields::new(extra);
         let asked = TransactionOptions::take_target(&mut fields)?;
         fields.finish("ROUTE")?;
@@ -481,7 +483,7 @@ impl Peer {
         let table = Box::pin(route::table_for(&self.process, &self.handle, context, &database));
         let table = self.out.keep_alive_during(table).await?;
         // The driver sends this name with its next transaction. An empty name means the home database of that transaction's user.
-        let name = if may_be_for_other_user && route::has_home_databases(&self.process) {
+        let name = if asks_for_empty_name || (may_be_for_other_user && route::has_home_databases(&self.process)) {
             String::new()
         } else {
             database

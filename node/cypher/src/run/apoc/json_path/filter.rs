@@ -69,7 +69,11 @@ impl<'a> Condition<'a> {
                     other => self.matches(other, pattern),
                 }
             }
-            TestFunction::Custom(name, arguments) if let [left, right] = &arguments[..] => {
+            TestFunction::Search(FnArg::Literal(Literal::String(name)), FnArg::Test(operands))
+                if let Test::Function(operands) = &**operands
+                    && let TestFunction::Custom(_, operands) = &**operands
+                    && let [left, right] = &operands[..] =>
+            {
                 self.word_operator(name, left, right)
             }
             _ => Err(Stop::Refused(MALFORMED)),

@@ -6,8 +6,10 @@
 //! | `$.a.0` | `$["a"]["0",0]` |
 //! | `@.a.length()` | `length(@["a"])` |
 //! | `@.a =~ /x/i` | `match(@["a"],"(?i)x")` |
-//! | `@.a in ['x']` | `in(@["a"],"['x']")` |
-//! | `@.a contains 'x'` | `contains(@["a"],'x')` |
+//! | `@.a in ['x']` | `search("in",in(@["a"],"['x']"))` |
+//! | `@.a contains 'x'` | `search("contains",in(@["a"],'x'))` |
+//!
+//! The parser knows only a few names of functions. `search` and `in` therefore carry each operator that is a word.
 
 use serde_json::json;
 
@@ -151,7 +153,7 @@ impl<'a> Rewriter<'a> {
             },
             _ => return Err(OPERATORS_OF_FILTERS),
         };
-        Ok(format!("{word}({left},{right})"))
+        Ok(format!("search({},in({left},{right}))", json!(word)))
     }
 
     fn operand(&mut self, depth: usize) -> Result<String> {

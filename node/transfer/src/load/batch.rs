@@ -3,6 +3,7 @@
 //! A batch of relationships holds only those between the same two partitions: its transaction then touches two, however many rows
 //! it has. So a batch is open for each pair of partitions.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use kotoba_proto::v1::Operation;
@@ -27,10 +28,11 @@ type Pair = (u32, u32);
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct Row<'a> {
     /// Encoded, behind its length: a twentieth of the memory of the message.
-    #[serde(with = "serde_bytes")]
-    pub operation: &'a [u8],
+    #[serde(borrow, with = "serde_bytes")]
+    pub operation: Cow<'a, [u8]>,
     /// The labels or the type under which the summary counts it.
-    pub counted_as: &'a str,
+    #[serde(borrow)]
+    pub counted_as: Cow<'a, str>,
     pub ordinal: Ordinal,
     pub pair: Pair,
 }
@@ -91,10 +93,10 @@ impl OpenBatches {
             counts: BTreeMap::new(),
         });
         batch.rows.push(place);
-        batch.encoded.extend_from_slice(row.operation);
-        match batch.counts.get_mut(row.counted_as) {
+        batch.encoded.extend_from_slice(&row.operation);
+        match batch.counts.get_mut(&*row.counted_as) {
             Some(count) => *count += 1,
-            None => drop(batch.counts.insert(row.counted_as.to_owned(), 1)),
+            None => drop(batch.counts.insert(row.counted_as.to_string(), 1)),
         }
         self.bytes += row.operation.len();
         if batch.rows.count() >= self.max_rows || batch.bytes() >= MAX_BATCH_BYTES {
@@ -125,8 +127,8 @@ mod tests {
         let mut sent = 0;
         for line in 0..1_000 {
             let row = Row {
-                operation: &operation,
-                counted_as: "T",
+                operation: operation.as_slice().into(),
+                counted_as: "T".into(),
                 ordinal: 0,
                 pair: (line % 16, line / 16 % 16),
             };

@@ -327,12 +327,9 @@ pub enum RowError {
     Unnamed { column: usize, text: String },
     #[error("this line repeats the header, perhaps because files were concatenated: remove the line")]
     Header,
-    /// A node or a relationship of a document lacks a part, or has a wrong one.
+    /// A node or a relationship lacks a part, has a wrong one, or exceeds a limit of the members.
     #[error("{0}")]
     Entity(String),
-    /// A limit that the members hold to.
-    #[error("{0}")]
-    Limit(String),
 }
 
 /// These messages name the flags that help.

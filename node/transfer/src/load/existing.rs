@@ -62,17 +62,10 @@ pub(super) async fn find(cluster: &KotobaCluster, existing: &[Existing], plan: &
         };
         let before = known.len();
         for ids in named.iter().flat_map(|ids| ids.chunks(IDS_AT_ONCE)) {
-            let forms = |id: &String| {
-                id.parse::<i64>()
-                    .ok()
-                    .map(Value::from)
-                    .into_iter()
-                    .chain([Value::from(id.as_str())])
-            };
-            let values = ids.iter().flat_map(forms).collect();
-            existing
-                .search(cluster, Test::In(ListValue { values }), &mut known)
-                .await?;
+            let numbers = ids.iter().filter_map(|id| id.parse::<i64>().ok()).map(Value::from);
+            let values = numbers.chain(ids.iter().map(|id| id.as_str().into())).collect();
+            let test = Test::In(ListValue { values });
+            existing.search(cluster, test, &mut known).await?;
         }
         // Where no named id is there, the option itself may be wrong.
         if known.len() == before {
@@ -111,11 +104,8 @@ impl Existing {
             let Some(row::Kind::Node(node)) = row.kind else {
                 continue;
             };
-            let id = match node
-                .properties
-                .get(&self.property)
-                .and_then(|value| value.kind.as_ref())
-            {
+            let value = node.properties.get(&self.property);
+            let id = match value.and_then(|value| value.kind.as_ref()) {
                 Some(Kind::String(text)) => text.clone(),
                 Some(Kind::Integer(number)) => number.to_string(),
                 _ => continue,

@@ -46,11 +46,11 @@ impl Index {
             self.spaces.insert(space.to_owned(), Space::default());
         }
         let space = self.spaces.get_mut(space)?;
-        let is_new = match number(id) {
-            Some(number) => insert_new(&mut space.numbers, number, self.next),
-            None => insert_new(&mut space.texts, id.into(), self.next),
+        let ordinal = match number(id) {
+            Some(number) => *space.numbers.entry(number).or_insert(self.next),
+            None => *space.texts.entry(id.into()).or_insert(self.next),
         };
-        is_new.then(|| self.insert_anonymous())
+        (ordinal == self.next).then(|| self.insert_anonymous())
     }
 
     /// Gives a node without external id its ordinal.
@@ -111,16 +111,6 @@ pub(super) fn settle(entities: &mut Vec<u64>, first: Ordinal, ids: &[u64]) {
         entities.resize(end, 0);
     }
     entities[first..end].copy_from_slice(ids);
-}
-
-fn insert_new<K: Eq + std::hash::Hash>(map: &mut HashMap<K, Ordinal>, key: K, ordinal: Ordinal) -> bool {
-    match map.entry(key) {
-        std::collections::hash_map::Entry::Occupied(_) => false,
-        std::collections::hash_map::Entry::Vacant(entry) => {
-            entry.insert(ordinal);
-            true
-        }
-    }
 }
 
 /// The number that prints exactly as `text`, so that "7" and "07" stay two ids.

@@ -14,7 +14,7 @@ use super::error::{LayoutError, LoadError};
 use super::partition::Partition;
 
 /// A file as the user named it, to be read more than once.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Input {
     pub path: PathBuf,
     /// What there is to read, compressed or not.

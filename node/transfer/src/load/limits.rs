@@ -58,7 +58,7 @@ fn converted(properties: &BTreeMap<String, Value>) -> Result<kotoba_graph::value
 }
 
 fn refused(error: impl std::fmt::Display) -> RowError {
-    RowError::Limit(error.to_string())
+    RowError::Entity(error.to_string())
 }
 
 #[cfg(test)]

@@ -26,6 +26,7 @@ use super::remarks::Remarks;
 use super::sender::{Kind, Outcome, Sender};
 use super::sink::{Answer, Sink};
 use super::summary::Summary;
+use crate::scan::Entities;
 use kotoba_terminal::pace::{PATIENCE, Pace};
 
 /// A person who watches hears why nothing moves.
@@ -253,8 +254,8 @@ impl Tally {
         self.sequences.add(&created.sequences);
         settle(&mut self.entities, batch.first, &created.ids);
         match self.kind {
-            Kind::Nodes => summary.add_nodes(&batch.counts),
-            Kind::Edges => summary.add_edges(&batch.counts),
+            Kind::Nodes => summary.add_counts(Entities::Nodes, &batch.counts),
+            Kind::Edges => summary.add_counts(Entities::Relationships, &batch.counts),
         }
     }
 }

@@ -14,35 +14,20 @@ pub(super) fn records(plan: &Plan) -> Vec<Record> {
         let ids = layout.id.iter().map(|index| (*index, "id"));
         let labels = layout.label_columns.iter().map(|column| (column.index, "labels"));
         let holds = format!("(:{})", layout.labels.join(":")).replace("(:)", "()");
-        records.extend(columns(
-            table,
-            &holds,
-            &layout.shared,
-            &Vec::from_iter(ids.chain(labels)),
-        ));
+        let roles = Vec::from_iter(ids.chain(labels));
+        records.extend(columns(table, &holds, &layout.shared, &roles));
     }
     for template in plan.missing_nodes.templates.values() {
         let holds = format!("(:{})", template.labels.join(":"));
-        records.push(record(
-            "missing ends",
-            &holds,
-            &template.key,
-            "id",
-            &template.value_type.to_string(),
-        ));
+        let value_type = template.value_type.to_string();
+        records.push(record("missing ends", &holds, &template.key, "id", &value_type));
     }
     for Source { table, layout } in plan.edges.iter().filter(|source| source.table.is_first) {
         let starts = layout.start.columns.iter().map(|index| (*index, "start"));
         let ends = layout.end.columns.iter().map(|index| (*index, "end"));
-        let roles = Vec::from_iter(
-            starts
-                .chain(ends)
-                .chain(layout.type_column.map(|index| (index, "type"))),
-        );
-        let holds = layout
-            .default_type
-            .as_ref()
-            .map_or("[]".to_owned(), |name| format!("[:{name}]"));
+        let types = layout.type_column.map(|index| (index, "type"));
+        let roles = Vec::from_iter(starts.chain(ends).chain(types));
+        let holds = format!("[:{}]", layout.default_type.as_deref().unwrap_or_default()).replace("[:]", "[]");
         records.extend(columns(table, &holds, &layout.shared, &roles));
     }
     let documents = plan.node_documents.iter();

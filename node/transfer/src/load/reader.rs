@@ -18,7 +18,7 @@ use super::batch::{Batch, OpenBatches, Row};
 use super::document::{Document, Entity};
 use super::error::{BadRow, LayoutError, LoadError, Place, RowError};
 use super::field::is_usual_null;
-use super::ids::{Ids, Index, Ordinal};
+use super::ids::{Ids, Index};
 use super::layout::EdgeLayout;
 use super::limits;
 use super::missing_nodes::MissingNodes;
@@ -90,7 +90,7 @@ impl Phase {
     /// Reads all files of nodes; gives back the index of their ids.
     pub(super) fn nodes(&mut self, plan: &Plan) -> Result<Index, LoadError> {
         let mut index = Index::default();
-        let take = |phase: &mut Self, parsed: Parsed, place| phase.add(&parsed.row(), place);
+        let take = |phase: &mut Self, row: Row, place| phase.add(&row, place);
         for Source { table, layout } in &plan.nodes {
             let parse = |record: &StringRecord, rows: &mut FileRows, remarks: &mut Remarks| {
                 rows.check(record, &layout.id)?;
@@ -152,7 +152,7 @@ impl Phase {
                 }
                 let created = missing.templates[space].node(&id);
                 match created.and_then(|created| node(created, space, Some(&id), index)) {
-                    Ok(parsed) => self.add(&parsed.row(), place())?,
+                    Ok(row) => self.add(&row, place())?,
                     Err(problem) => self.bad_row(place(), problem)?,
                 }
             }
@@ -164,17 +164,17 @@ impl Phase {
     pub(super) fn edges(&mut self, plan: &Plan, ids: &Ids, partitions: Option<u32>) -> Result<(), LoadError> {
         let (begin, mut count) = (self.position, 0);
         let mut sort = BucketSort::new(SORT_MEMORY_BYTES);
-        let mut take = |phase: &mut Self, parsed: Parsed, place: Place, file: usize| {
+        let mut take = |phase: &mut Self, (bucket, row): (u32, Row), place: Place, file: usize| {
             if partitions.is_none() {
-                return phase.add(&parsed.row(), place);
+                return phase.add(&row, place);
             }
             if count % REPORT_EVERY_ROWS == 0 {
                 phase.send(Item::Sorting(count))?;
             }
             count += 1;
-            let sorted: Sorted = (file, place.line, parsed.row());
+            let sorted: Sorted = (file, place.line, row);
             let record = postcard::to_extend(&sorted, Vec::with_capacity(128)).expect("memory takes every byte");
-            sort.push(parsed.bucket, &record).map_err(LoadError::Sort)
+            sort.push(bucket, &record).map_err(LoadError::Sort)
         };
         let mut files = Vec::new();
         for source @ Source { table, layout } in &plan.edges {
@@ -241,11 +241,11 @@ impl Phase {
         Ok(())
     }
 
-    fn file(
+    fn file<T>(
         &mut self,
         table: &Table,
-        mut parse: impl FnMut(&StringRecord, &mut FileRows, &mut Remarks) -> Result<Parsed, RowError>,
-        mut take: impl FnMut(&mut Self, Parsed, Place) -> Result<(), LoadError>,
+        mut parse: impl FnMut(&StringRecord, &mut FileRows, &mut Remarks) -> Result<T, RowError>,
+        mut take: impl FnMut(&mut Self, T, Place) -> Result<(), LoadError>,
     ) -> Result<(), LoadError> {
         let (begin, read) = (self.position, Arc::<AtomicU64>::default());
         let mut rows = table.rows(&read)?;
@@ -277,12 +277,12 @@ impl Phase {
         })
     }
 
-    fn document(
+    fn document<T>(
         &mut self,
         document: &Document,
         kind: Kind,
-        mut parse: impl FnMut(Entity) -> Result<Parsed, RowError>,
-        mut take: impl FnMut(&mut Self, Parsed, Place) -> Result<(), LoadError>,
+        mut parse: impl FnMut(Entity) -> Result<T, RowError>,
+        mut take: impl FnMut(&mut Self, T, Place) -> Result<(), LoadError>,
     ) -> Result<(), LoadError> {
         let (begin, read) = (self.position, Arc::<AtomicU64>::default());
         let (mut entities, file) = (document.open(kind, &read)?, document.name());
@@ -373,28 +373,7 @@ fn check_header(source: &Source<EdgeLayout>, ids: &Ids) -> Result<(), LoadError>
     }
 }
 
-/// Owns what a [`Row`] borrows.
-struct Parsed {
-    operation: Vec<u8>,
-    counted_as: String,
-    ordinal: Ordinal,
-    pair: (u32, u32),
-    /// Of a relationship: its place in the order.
-    bucket: u32,
-}
-
-impl Parsed {
-    fn row(&self) -> Row<'_> {
-        Row {
-            operation: &self.operation,
-            counted_as: &self.counted_as,
-            ordinal: self.ordinal,
-            pair: self.pair,
-        }
-    }
-}
-
-fn node(node: CreateNode, space: &str, id: Option<&str>, index: &mut Index) -> Result<Parsed, RowError> {
+fn node(node: CreateNode, space: &str, id: Option<&str>, index: &mut Index) -> Result<Row<'static>, RowError> {
     limits::check_node(&node)?;
     let ordinal = match id {
         None => index.insert_anonymous(),
@@ -403,34 +382,28 @@ fn node(node: CreateNode, space: &str, id: Option<&str>, index: &mut Index) -> R
             id: id.to_owned(),
         })?,
     };
-    Ok(Parsed {
-        counted_as: labels_text(&node),
-        operation: Operation::from(node).encode_length_delimited_to_vec(),
+    let labels = (!node.labels.is_empty()).then(|| node.labels.join(":"));
+    Ok(Row {
+        counted_as: labels.map_or("(no label)".into(), Into::into),
+        operation: Operation::from(node).encode_length_delimited_to_vec().into(),
         ordinal,
         pair: (0, 0),
-        bucket: 0,
     })
 }
 
-fn labels_text(node: &CreateNode) -> String {
-    match node.labels.is_empty() {
-        true => "(no label)".to_owned(),
-        false => node.labels.join(":"),
-    }
-}
-
-fn edge(edge: CreateEdge, partitions: Option<u32>) -> Result<Parsed, RowError> {
+/// Returns a relationship with the bucket that gives its place in the order.
+fn edge(edge: CreateEdge, partitions: Option<u32>) -> Result<(u32, Row<'static>), RowError> {
     limits::check_edge(&edge)?;
     let slots = [&edge.source, &edge.target].map(|end| slot_of_entity(node_id(end)));
     let [from, to] = slots.map(|slot| placement::partition_of_slot(slot, partitions.unwrap_or(1)).0);
-    Ok(Parsed {
-        counted_as: edge.r#type.clone(),
-        operation: Operation::from(edge).encode_length_delimited_to_vec(),
+    let row = Row {
+        counted_as: edge.r#type.clone().into(),
+        operation: Operation::from(edge).encode_length_delimited_to_vec().into(),
         ordinal: 0,
         pair: (from, to),
-        // The record lies at the source, and is most of the bytes: in this order members append it, to full pages.
-        bucket: slots[0].into(),
-    })
+    };
+    // The record lies at the source, and is most of the bytes: in this order members append it, to full pages.
+    Ok((slots[0].into(), row))
 }
 
 /// The node at an end of a relationship of the load.

@@ -21,12 +21,10 @@ pub(crate) struct Summary {
 }
 
 impl Summary {
-    pub(super) fn add_nodes(&mut self, counts: &BTreeMap<String, u64>) {
-        add(&mut self.nodes, counts);
-    }
-
-    pub(super) fn add_edges(&mut self, counts: &BTreeMap<String, u64>) {
-        add(&mut self.edges, counts);
+    pub(super) fn add_counts(&mut self, entities: Entities, counts: &BTreeMap<String, u64>) {
+        for (name, count) in counts {
+            self.count(entities, name.clone(), *count);
+        }
     }
 
     pub(crate) fn count(&mut self, entities: Entities, name: String, count: u64) {
@@ -38,8 +36,8 @@ impl Summary {
     }
 
     pub(crate) fn add(&mut self, other: &Summary) {
-        self.add_nodes(&other.nodes);
-        self.add_edges(&other.edges);
+        self.add_counts(Entities::Nodes, &other.nodes);
+        self.add_counts(Entities::Relationships, &other.edges);
     }
 
     pub(super) fn node_count(&self) -> u64 {
@@ -111,12 +109,6 @@ pub(super) fn totals((nodes, edges): (u64, u64)) -> String {
     format!("{} nodes, {} relationships", grouped(nodes), grouped(edges))
 }
 
-fn add(total: &mut BTreeMap<String, u64>, counts: &BTreeMap<String, u64>) {
-    for (name, count) in counts {
-        *total.entry(name.clone()).or_default() += count;
-    }
-}
-
 /// 1234567 as `1,234,567`.
 pub(crate) fn grouped(number: u64) -> String {
     let digits = number.to_string();
@@ -136,14 +128,15 @@ mod tests {
 
     fn summary() -> Summary {
         let mut summary = Summary::default();
-        summary.add_nodes(&[("Person".to_owned(), 1200)].into());
-        summary.add_nodes(&[("Person".to_owned(), 34), ("Message:Post".to_owned(), 1)].into());
-        summary.add_edges(&[("KNOWS".to_owned(), 7)].into());
+        for (labels, count) in [("Person", 1200), ("Person", 34), ("Message:Post", 1)] {
+            summary.count(Entities::Nodes, labels.to_owned(), count);
+        }
+        summary.count(Entities::Relationships, "KNOWS".to_owned(), 7);
         summary
     }
 
     #[test]
-    fn people_get_a_table_and_one_line() {
+    fn people_get_a_table_and_programs_the_same_numbers() {
         let expected = "\
 KIND          NAME          COUNT
 node          Message:Post  1
@@ -153,10 +146,6 @@ relationship  KNOWS         7
 1,235 nodes, 7 relationships in 2.0 s (621 a second)
 ";
         assert_eq!(summary().to_text(Duration::from_secs(2)), expected);
-    }
-
-    #[test]
-    fn programs_get_the_same_numbers() {
         let json = summary().to_json(Duration::from_secs(2));
         assert_eq!(json["labels"]["Person"], 1234);
         assert_eq!(json["rows_per_second"], 621);

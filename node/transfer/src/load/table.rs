@@ -33,7 +33,7 @@ const FIRST_ROWS_BYTES: usize = 1 << 20;
 /// The names of the columns.
 pub(super) type Header = StringRecord;
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Table {
     pub input: Input,
     pub format: Format,
@@ -157,9 +157,6 @@ impl Table {
                 array_delimiter: dialect.array_delimiter.unwrap_or(Format::default().array_delimiter),
                 ..Format::default()
             },
-            header: Arc::default(),
-            has_header: false,
-            skipped_lines: 0,
             notation: Notation {
                 decimal: dialect.decimal,
                 may_group_by_points: false,
@@ -167,13 +164,6 @@ impl Table {
                 nulls: dialect.nulls.clone(),
                 has_json_lists: dialect.json_lists,
             },
-            filter: None,
-            parquet: None,
-            records: None,
-            uses: Arc::default(),
-            is_edge_list: false,
-            separation: None,
-            end_labels: None,
             edits: Edits {
                 fills_rows: dialect.fill_short_rows,
                 ..Edits::default()
@@ -183,6 +173,7 @@ impl Table {
             has_id_type: dialect.id_type.is_some(),
             is_first: true,
             encoding: dialect.encoding,
+            ..Table::default()
         }
     }
 

@@ -24,24 +24,32 @@ use tempfile::TempDir;
 use super::sink::Answer;
 use super::*;
 
-/// Keeps what it is sent; the batch with the node of id `fails_at` has an unknown outcome.
+/// Keeps what it is sent; the batch with the sequence `fails_at` has an unknown outcome.
 #[derive(Default)]
 struct Memory {
     nodes: Mutex<Vec<CreateNode>>,
     edges: Mutex<Vec<CreateEdge>>,
     batches: Mutex<Vec<usize>>,
-    fails_at: Option<&'static str>,
+    fails_at: Option<u64>,
 }
 
 impl Sink for &Memory {
-    async fn send(&self, _: RequestNumber, operations: Vec<Operation>) -> Result<Answer, ClusterError> {
+    async fn send(&self, number: RequestNumber, operations: Vec<Operation>) -> Result<Answer, ClusterError> {
         // Batches of a real cluster come back in any order.
         tokio::task::yield_now().await;
         self.batches.lock().unwrap().push(operations.len());
-        if operations.iter().any(|operation| self.is_to_fail(operation)) {
+        if self.fails_at == Some(number.sequence) {
             return Err(ClusterError::UnknownOutcome("no answer".into()));
         }
-        let ids = operations.into_iter().map(|operation| self.apply(operation)).collect();
+        let (mut nodes, mut ids) = (self.nodes.lock().unwrap(), Vec::new());
+        for operation in operations {
+            ids.push(nodes.len() as u64);
+            match operation.kind {
+                Some(operation::Kind::CreateNode(node)) => nodes.push(node),
+                Some(operation::Kind::CreateEdge(edge)) => self.edges.lock().unwrap().push(edge),
+                other => panic!("a load only creates, but sent {other:?}"),
+            }
+        }
         Ok(Answer { ids, bookmark: 0 })
     }
 
@@ -50,37 +58,12 @@ impl Sink for &Memory {
     }
 }
 
-impl Memory {
-    fn is_to_fail(&self, operation: &Operation) -> bool {
-        let Some(operation::Kind::CreateNode(node)) = &operation.kind else {
-            return false;
-        };
-        self.fails_at
-            .is_some_and(|id| node.properties.get("id") == Some(&id.into()))
-    }
-
-    fn apply(&self, operation: Operation) -> u64 {
-        match operation.kind {
-            Some(operation::Kind::CreateNode(node)) => {
-                let mut nodes = self.nodes.lock().unwrap();
-                nodes.push(node);
-                nodes.len() as u64 - 1
-            }
-            Some(operation::Kind::CreateEdge(edge)) => {
-                self.edges.lock().unwrap().push(edge);
-                0
-            }
-            other => panic!("a load only creates, but sent {other:?}"),
-        }
-    }
-}
-
 pub(super) fn files(files: &[(&str, &str)]) -> TempDir {
     let dir = tempfile::tempdir().unwrap();
     for (name, text) in files {
         let path = dir.path().join(name);
-        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-        std::fs::write(path, text).unwrap();
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, text).unwrap();
     }
     dir
 }
@@ -99,11 +82,8 @@ fn shown(value: &Value) -> String {
         }
         other => {
             let debug = format!("{other:?}");
-            format!(
-                "{}({})",
-                debug.split('(').next().unwrap(),
-                to_json(value).as_str().unwrap()
-            )
+            let (name, _) = debug.split_once('(').unwrap();
+            format!("{name}({})", to_json(value).as_str().unwrap())
         }
     }
 }

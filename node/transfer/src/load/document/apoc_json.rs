@@ -30,20 +30,24 @@ enum Object {
         id: Id,
         #[serde(default)]
         labels: Vec<String>,
-        #[serde(default)]
-        properties: Map<String, Json>,
         #[serde(flatten)]
-        others: BTreeMap<String, IgnoredAny>,
+        contents: Contents,
     },
     Relationship {
         label: String,
         start: End,
         end: End,
-        #[serde(default)]
-        properties: Map<String, Json>,
         #[serde(flatten)]
-        others: BTreeMap<String, IgnoredAny>,
+        contents: Contents,
     },
+}
+
+#[derive(Deserialize)]
+struct Contents {
+    #[serde(default)]
+    properties: Map<String, Json>,
+    #[serde(flatten)]
+    others: BTreeMap<String, IgnoredAny>,
 }
 
 #[derive(Deserialize)]
@@ -79,14 +83,16 @@ impl Objects {
         Ok(Objects { values, kind })
     }
 
-    /// Warns of what is lost of the last object. The other keys are those that the reader does not use.
-    fn remark_on(&self, other_keys: &BTreeMap<String, IgnoredAny>, remarks: &mut Remarks) {
-        for key in other_keys.keys().filter(|key| *key != "id") {
+    /// Returns the properties of the last object, and warns of what is lost of it.
+    fn properties(&self, contents: Contents, remarks: &mut Remarks) -> Properties {
+        for key in contents.others.keys().filter(|key| *key != "id") {
             remarks.add_about("key", key, "it is left out, because it is not among the properties");
         }
         if has_large_integer(&self.values.object) {
             remarks.add(LARGE_INTEGER);
         }
+        let present = contents.properties.into_iter().filter(|(_, json)| !json.is_null());
+        present.map(|(key, json)| (key, value(json))).collect()
     }
 }
 
@@ -106,52 +112,32 @@ impl Reader for Objects {
             let Some(line) = self.values.next()? else {
                 return Ok(None);
             };
-            let entity = match (serde_json::from_slice(&self.values.object), self.kind) {
-                (
-                    Ok(Object::Node {
-                        id,
-                        labels,
-                        properties,
-                        others,
-                    }),
-                    Kind::Nodes,
-                ) => {
-                    self.remark_on(&others, remarks);
-                    let properties = properties_of(properties);
+            let (object, wants_nodes) = (serde_json::from_slice(&self.values.object), self.kind == Kind::Nodes);
+            let entity = match object {
+                Ok(Object::Node { id, labels, contents }) if wants_nodes => {
+                    let properties = self.properties(contents, remarks);
                     let (id, node) = (id.into(), CreateNode { labels, properties });
                     Ok(Entity::Node { id, node })
                 }
-                (
-                    Ok(Object::Relationship {
-                        label,
-                        start,
-                        end,
-                        properties,
-                        others,
-                    }),
-                    Kind::Edges,
-                ) => {
-                    self.remark_on(&others, remarks);
-                    Ok(Entity::Edge {
-                        ends: [start.id.into(), end.id.into()],
-                        edge_type: label,
-                        properties: properties_of(properties),
-                    })
-                }
+                Ok(Object::Relationship {
+                    label,
+                    start,
+                    end,
+                    contents,
+                }) if !wants_nodes => Ok(Entity::Edge {
+                    ends: [start.id.into(), end.id.into()],
+                    edge_type: label,
+                    properties: self.properties(contents, remarks),
+                }),
                 // A bad object is reported once, with the nodes.
-                (Err(error), Kind::Nodes) => Err(RowError::Entity(format!(
+                Err(error) if wants_nodes => Err(RowError::Entity(format!(
                     "this JSON is neither a node nor a relationship of apoc.export.json: {error}"
                 ))),
-                (Ok(_), _) | (Err(_), Kind::Edges) => continue,
+                Ok(_) | Err(_) => continue,
             };
             return Ok(Some((line, entity)));
         }
     }
-}
-
-fn properties_of(entries: Map<String, Json>) -> Properties {
-    let present = entries.into_iter().filter(|(_, json)| !json.is_null());
-    present.map(|(key, json)| (key, value(json))).collect()
 }
 
 /// Converts JSON into a value, and the objects that APOC writes for points into points.

@@ -84,13 +84,9 @@ impl<R: Serialize + DeserializeOwned> RecordFile<R> {
 
     /// Drops what is behind the last whole record.
     fn cut(&mut self, end: u64) -> io::Result<()> {
-        if end == 0 {
-            self.file.set_len(0)?;
-            self.file.seek(SeekFrom::Start(0))?;
-            return self.file.write_all(MAGIC);
-        }
         self.file.set_len(end)?;
-        self.file.seek(SeekFrom::Start(end)).map(|_| ())
+        self.file.seek(SeekFrom::Start(end))?;
+        if end == 0 { self.file.write_all(MAGIC) } else { Ok(()) }
     }
 
     /// Adds a record; it outlives this process at once, the machine after a sync.
@@ -230,8 +226,7 @@ mod tests {
 
     #[test]
     fn wherever_a_power_failure_cuts_the_file_the_whole_records_are_kept() {
-        let directory = tempfile::tempdir().unwrap();
-        let path = directory.path().join("p");
+        let path = tempfile::NamedTempFile::new().unwrap().into_temp_path();
         written(&path, &["first", "second"]);
         let bytes = std::fs::read(&path).unwrap();
         let one = (bytes.len() - MAGIC.len() - "second".len() - "first".len()) / 2 + "first".len();
@@ -253,8 +248,7 @@ mod tests {
 
     #[test]
     fn damage_before_the_end_is_refused() {
-        let directory = tempfile::tempdir().unwrap();
-        let path = directory.path().join("p");
+        let path = tempfile::NamedTempFile::new().unwrap().into_temp_path();
         written(&path, &["first", "second", "third"]);
         let mut bytes = std::fs::read(&path).unwrap();
         bytes[MAGIC.len() + HEAD_BYTES + 2] ^= 1;
@@ -264,8 +258,7 @@ mod tests {
 
     #[test]
     fn two_at_once_cannot_have_it() {
-        let directory = tempfile::tempdir().unwrap();
-        let path = directory.path().join("p");
+        let path = tempfile::NamedTempFile::new().unwrap().into_temp_path();
         let first = open(&path).unwrap();
         assert!(matches!(open(&path), Err(FileError::InUse { .. })));
         drop(first);
@@ -274,8 +267,7 @@ mod tests {
 
     #[test]
     fn the_file_of_another_version_is_left_for_that_version() {
-        let directory = tempfile::tempdir().unwrap();
-        let path = directory.path().join("p");
+        let path = tempfile::NamedTempFile::new().unwrap().into_temp_path();
         std::fs::write(&path, b"KTB-LOAD1 records").unwrap();
         assert!(matches!(open(&path), Err(FileError::Format { .. })));
         assert_eq!(std::fs::read(&path).unwrap(), b"KTB-LOAD1 records");

@@ -59,8 +59,7 @@ async fn what_was_created_is_known_after_a_crash_and_what_was_sent_is_in_doubt()
 
 #[tokio::test]
 async fn a_sync_is_needed_only_once_for_many_batches() {
-    let directory = tempfile::tempdir().unwrap();
-    let path = directory.path().join("p");
+    let path = tempfile::NamedTempFile::new().unwrap().into_temp_path();
     let journal = open(&path, terms(10));
     journal.may_send(0).await.unwrap();
     let noted = std::fs::metadata(&path).unwrap().len();
@@ -78,8 +77,7 @@ async fn a_sync_is_needed_only_once_for_many_batches() {
 
 #[test]
 fn the_progress_of_another_load_is_refused_and_says_what_differs() {
-    let directory = tempfile::tempdir().unwrap();
-    let path = directory.path().join("p");
+    let path = tempfile::NamedTempFile::new().unwrap().into_temp_path();
     drop(open(&path, terms(10)));
     let elsewhere = Terms {
         cluster_id: "d",
@@ -97,8 +95,7 @@ fn the_progress_of_another_load_is_refused_and_says_what_differs() {
 
 #[tokio::test]
 async fn a_load_that_stopped_in_order_leaves_in_doubt_only_what_it_says() {
-    let directory = tempfile::tempdir().unwrap();
-    let path = directory.path().join("p");
+    let path = tempfile::NamedTempFile::new().unwrap().into_temp_path();
     let first = open(&path, terms(10));
     first.may_send(0).await.unwrap();
     first.stopped([3].into(), 5).await.unwrap();
@@ -120,8 +117,7 @@ async fn a_load_that_stopped_in_order_leaves_in_doubt_only_what_it_says() {
 
 #[tokio::test]
 async fn what_a_crash_left_in_doubt_stays_so_until_it_is_come_to() {
-    let directory = tempfile::tempdir().unwrap();
-    let path = directory.path().join("p");
+    let path = tempfile::NamedTempFile::new().unwrap().into_temp_path();
     let first = open(&path, terms(10));
     first.may_send(0).await.unwrap();
     first.created(9, created(&[1]), 11).await.unwrap();

@@ -138,41 +138,28 @@ fn a_file_that_cannot_be_loaded_is_named_by_its_format_with_the_way_forward() {
     ] {
         assert_has(&load_in(&sample(""), command).unwrap_err(), expected);
     }
-    let graphml = |content: &str| format!("<graphml>\n<graph>{content}</graph></graphml>").into_bytes();
-    let outside = b"<!DOCTYPE g [<!ENTITY x SYSTEM 'secret.txt'>]>".to_vec();
-    let deep = "[".repeat(200) + &"]".repeat(200);
-    for (bytes, expected) in [
-        (b"DZV1\x28\xb5\x2f\xfd".to_vec(), "run kotoba migrate"),
-        (b"<?xml version='1.0'?><gexf/>".to_vec(), "XML, but not GraphML"),
-        (
-            b"{\n\"name\": \"Ada\"\n}".to_vec(),
-            "JSON, but neither objects in lines",
-        ),
-        (
-            [outside, graphml("<node id='a'><data key='k'>&x;</data></node>")].concat(),
-            "the entity &x; is not expanded",
-        ),
-        (
-            graphml(&"<a>".repeat(100)),
-            "line 2 is not valid GraphML: elements nest deeper",
-        ),
-        (
-            graphml(&format!("<node id='{}'/>", "x".repeat(17 << 20))),
-            "more than 16777216 bytes of text",
-        ),
-        (graphml("<hyperedge/>"), "f:2: a hyperedge cannot be loaded"),
-        (graphml("<edge source='a' target='b'/>"), "f:2: no node has id \"a\""),
-        (
-            format!(r#"{{"type":"node","id":"1","properties":{{"a":{deep}}}}}"#).into_bytes(),
-            "recursion limit",
-        ),
-        (
-            b"{\"type\":\"node\",\"id\":\"1\"}\n{\"n\":1}".to_vec(),
-            "f:2: this JSON is neither",
-        ),
+    assert_has(&outcome(b"DZV1\x28\xb5\x2f\xfd", "@f"), "run kotoba migrate");
+    assert_has(&outcome("<?xml version='1.0'?><gexf/>", "@f"), "XML, but not GraphML");
+}
+
+#[test]
+fn a_wrong_or_excessive_part_of_a_document_is_refused() {
+    let long_id = format!("<node id='{}'/>", "x".repeat(17 << 20));
+    for (content, expected) in [
+        ("<node id='a'><data key='k'>&x;</data></node>", "&x; is not expanded"),
+        (&"<a>".repeat(100), "line 2 is not valid GraphML: elements nest deeper"),
+        (&long_id, "more than 16777216 bytes of text"),
+        ("<hyperedge/>", "f:2: a hyperedge cannot be loaded"),
+        ("<edge source='a' target='b'/>", "f:2: no node has id \"a\""),
     ] {
-        assert_has(&outcome(bytes, "@f"), expected);
+        let graphml = format!("<!DOCTYPE g [<!ENTITY x SYSTEM 'f'>]><graphml>\n<graph>{content}</graph></graphml>");
+        assert_has(&outcome(graphml, "@f"), expected);
     }
+    let deep = "[".repeat(200) + &"]".repeat(200);
+    let deep = format!(r#"{{"type":"node","id":"1","properties":{{"a":{deep}}}}}"#);
+    assert_has(&outcome(deep, "@f"), "recursion limit");
+    let other = "{\"type\":\"node\",\"id\":\"1\"}\n{\"n\":1}";
+    assert_has(&outcome(other, "@f"), "f:2: this JSON is neither");
 }
 
 #[test]

@@ -155,7 +155,7 @@ fn a_file_without_a_byte_order_mark_is_utf_8_unless_its_encoding_is_named() {
     ] {
         let (option, refused) = (format!("--encoding {encoding}"), outcome(&bytes, "@f"));
         assert!(refused.contains(refusal) && refused.contains(&option), "{refused}");
-        assert_eq!(outcome(&bytes, &format!("@f {option}")), r#"id="ü""#);
+        assert_eq!(outcome(bytes, &format!("@f {option}")), r#"id="ü""#);
     }
     let wrong = outcome(b"id:ID\na\xff\xff\n", "@f --encoding gbk");
     assert_has(&wrong, "f:2: the text is not in the encoding");

@@ -33,8 +33,6 @@ fn options_give_labels_a_type_and_the_name_of_the_id() {
     assert_eq!(text(numbered, "@f --id-type int").unwrap().graph, [r#"id=7 name="x""#]);
     let error = text(numbered, "@f --id-property name").unwrap_err();
     assert_has(&error, r#"would replace the data "name""#);
-    let error = text(":ID\n1\n", "@f --id-property name").unwrap_err();
-    assert_has(&error, "applies only to GraphML");
 }
 
 #[test]

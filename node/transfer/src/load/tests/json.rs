@@ -6,10 +6,7 @@ use super::*;
 fn an_array_of_objects_is_a_table() {
     let array = r#"[{"id":1,"name":"a]"},{"id":2,"name":"b"}]"#;
     for content in [array.to_owned(), array.replace('{', "\r\n  {\r\n")] {
-        assert_eq!(
-            outcome(&content, "--nodes @f=P"),
-            r#"P id=1 name="a]"; P id=2 name="b""#
-        );
+        assert_eq!(outcome(content, "--nodes @f=P"), r#"P id=1 name="a]"; P id=2 name="b""#);
     }
     let edges = text(r#"[{"source":1,"target":2}]"#, "--edge-list @f");
     assert_eq!(edges.unwrap().ends, ["1>2"]);
@@ -35,7 +32,7 @@ fn node_link_json_is_a_graph() {
             [r#"Node id="a""#, r#"Node id="b" n=1"#, "-RELATED-> w=0.5"]
         );
         assert_eq!(alone.ends, ["b>a"]);
-        let named = outcome(&content, "--nodes @f=P --relationships @f=R");
+        let named = outcome(content, "--nodes @f=P --relationships @f=R");
         assert_eq!(named, r#"P id="a"; P id="b" n=1; -R-> w=0.5"#);
     }
 }
@@ -47,7 +44,7 @@ fn a_node_without_an_id_is_named_by_its_position() {
     assert_eq!(loaded.graph, [r#"P id=0 name="a""#, r#"P id=1 name="b""#, "-RELATED->"]);
     assert_eq!(loaded.ends, ["1>0"]);
     let by_name = content.replace(":1", r#":"b""#).replace(":0", r#":"a""#);
-    assert_eq!(text(&by_name, "@f --id-column name").unwrap().ends, ["b>a"]);
+    assert_eq!(text(by_name, "@f --id-column name").unwrap().ends, ["b>a"]);
 }
 
 #[test]
@@ -60,23 +57,17 @@ fn json_lines_may_have_a_key_named_links() {
 
 #[test]
 fn other_json_is_refused() {
-    for (content, command, expected) in [
-        ("[[1,2],[2,3]]", "--edge-list @f", "the file is JSON, but neither"),
-        (r#"[{"id":1},"x"]"#, "@f", "neither a node nor a relationship"),
-        (r#"[{"id":1},{"id":2}"#, "@f", "not complete"),
-        (r#"[{"id":1},{"id":1}]"#, "@f", "f:2: id \"1\" occurs twice"),
-        (
-            r#"{"nodes":["a"],"links":[{"source":0,"target":0}]}"#,
-            "@f",
-            "neither a node nor a relationship",
-        ),
-        (
-            r#"{"elements":{"nodes":[{"id":1}]}}"#,
-            "@f",
-            "the file is JSON, but neither",
-        ),
-        (r#"{"nodes":[{"id":1}]}"#, "--edge-list @f", "load it by itself"),
+    let (other_form, other_value) = ("the file is JSON, but neither", "neither a node nor a relationship");
+    for (content, expected) in [
+        ("{\n\"name\": \"Ada\"\n}", other_form),
+        (r#"{"elements":{"nodes":[{"id":1}]}}"#, other_form),
+        (r#"[{"id":1},"x"]"#, other_value),
+        (r#"{"nodes":["a"],"links":[{"source":0,"target":0}]}"#, other_value),
+        (r#"[{"id":1},{"id":2}"#, "not complete"),
+        (r#"[{"id":1},{"id":1}]"#, "f:2: id \"1\" occurs twice"),
     ] {
-        assert_has(&outcome(content, command), expected);
+        assert_has(&outcome(content, "@f"), expected);
     }
+    assert_has(&outcome("[[1,2],[2,3]]", "--edge-list @f"), other_form);
+    assert_has(&outcome(r#"{"nodes":[{"id":1}]}"#, "--edge-list @f"), "by itself");
 }

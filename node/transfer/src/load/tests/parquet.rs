@@ -76,7 +76,7 @@ fn ids_beyond_the_signed_integers_are_strings() {
              [[relationships]]\nfile = 'hashes.parquet'\ntype = 'R'\nstart = ''\nend = ''\n\
              start_column = '{id}'\nend_column = '{id}'\ncolumns = {{ {ignored} }}"
         );
-        text(&mapping, &format!("--mapping @f {}", sample("").display())).unwrap()
+        text(mapping, &format!("--mapping @f {}", sample("").display())).unwrap()
     };
     for (id, others) in [("hash", ["decimal", "small"]), ("decimal", ["hash", "small"])] {
         let loaded = load(id, others);

@@ -290,6 +290,20 @@ fn json_lines_keep_their_types_and_their_late_keys() {
 }
 
 #[test]
+fn an_option_without_an_effect_is_refused() {
+    for (option, expected) in [
+        ("--id-column a", "apply only to tables of nodes"),
+        ("--node-label A", "applies to none"),
+        ("--create-missing-nodes", "applies only to tables of relationships"),
+        ("--start-label A --end-label B", "apply only to tables of relationships"),
+        ("--flatten", "applies only to Parquet"),
+        ("--id-property name", "applies only to GraphML"),
+    ] {
+        assert_has(&outcome(":ID\n1\n", &format!("@f {option}")), expected);
+    }
+}
+
+#[test]
 fn a_refusal_names_its_cause() {
     let tar = format!("{:\0<257}ustar\0", "edges.txt");
     for (content, command, expected) in [
@@ -298,14 +312,6 @@ fn a_refusal_names_its_cause() {
         ("New York Oslo {}\n", "--edge-list @f", "f:1: the line is not two ids"),
         ("a,b\n1,2\n", "--relationships @f", "--start-column"),
         ("age,name\n1,a\n", "@f", "neither :ID nor :START_ID"),
-        (":ID\n1\n", "@f --id-column a", "apply only to tables of nodes"),
-        (":ID\n1\n", "@f --node-label A", "applies to none"),
-        (
-            ":ID\n1\n",
-            "@f --create-missing-nodes",
-            "applies only to tables of relationships",
-        ),
-        (":ID\n1\n", "@f --flatten", "applies only to Parquet"),
         (":ID,schema:name\n", "@f", "write schema:name:string"),
         ("{\"id\":1}\n[]\n", "@f", "f:2: the line is not a JSON object"),
         ("{\"id\":true}\n", "@f", "neither a string nor an integer"),
@@ -318,11 +324,6 @@ fn a_refusal_names_its_cause() {
             "SQLite format 3\0\x10\0\x01\x01\0@  \0",
             "--edge-list @f",
             "the file is binary",
-        ),
-        (
-            ":ID\n1\n",
-            "@f --start-label A --end-label B",
-            "apply only to tables of relationships",
         ),
         ("{\"id\":1}\n", "@f --trim-strings", "apply only to CSV"),
         ("# Exported: 2024\nid,name\n", "--nodes @f", "use --skip-lines"),

@@ -71,7 +71,7 @@ fn bad_rows_are_left_out_up_to_the_limit() {
 async fn an_unknown_outcome_aborts_and_names_the_rows() {
     let dir = numbered_nodes(10_000);
     let memory = Memory {
-        fails_at: Some("25"),
+        fails_at: Some(3),
         ..Memory::default()
     };
     let mut pipeline = pipeline(&memory, 10);

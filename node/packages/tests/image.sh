@@ -139,7 +139,7 @@ shell() { ctr task exec --exec-id "shell-$RANDOM" "$name" cypher-shell -u neo4j 
 [[ $(shell -p first-password -a bolt://localhost:7687 'MATCH (p) RETURN p.name AS name, 1 AS one;') == $'name, one\n"Ada", 1' ]] ||
   die "cypher-shell has given another answer"
 shell -p first-password
-if shell -p wrong-password 'RETURN 1' 2>/dev/null || shell -p first-password 'RETURN 1 / 0' 2>/dev/null; then
+if shell -p wrong-password 'RETURN 1' &>/dev/null || shell -p first-password 'RETURN 1 / 0' &>/dev/null; then
   die "cypher-shell has hidden a failure"
 fi
 [[ $(ctr task exec --exec-id user "$name" cat /proc/1/status | grep -cP '^[UG]id:(\t7474){4}$') == 2 ]] || die "the database runs as root"

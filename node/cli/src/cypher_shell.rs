@@ -86,7 +86,7 @@ impl CypherShell {
             };
             has_begun = true;
             if !fields.is_empty() {
-                writeln!(io::stdout(), "{}", printable_lines(&fields.join(", ")))?;
+                writeln!(io::stdout(), "{}", printable_lines(fields.join(", ")))?;
             }
         }
     }

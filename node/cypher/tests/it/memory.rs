@@ -254,7 +254,9 @@ impl Memory {
                     | Request::Connections(_)
                     | Request::List(_)
                     | Request::StatementStatistics { .. } => Reply::Rows(Vec::new()),
-                    Request::Status | Request::Transactions { .. } | Request::Automation(_) => Reply::Maps(Vec::new()),
+                    Request::Status | Request::Transactions { .. } | Request::Automation { .. } => {
+                        Reply::Maps(Vec::new())
+                    }
                     Request::StartCommit(_) => Reply::Succeeded(false),
                     Request::RenewInput | Request::Sleep(_) | Request::Command(_) => Reply::Done,
                     Request::LastCommitted => Reply::Rows(vec![vec![Value::Null]]),

@@ -193,6 +193,8 @@ pub enum LayoutError {
          of APOC: convert it to one of these, or read it in a statement with apoc.load.json"
     )]
     OtherJson,
+    #[error("no record can be read: {0}")]
+    NoRecord(String),
     #[error("the file is a Cypher script: run it with kotoba query --file")]
     Script,
     #[error(
@@ -283,11 +285,14 @@ pub enum RowError {
         "{found} fields where the header has {expected} (--fill-short-rows reads the omitted fields as missing values)"
     )]
     ShortRow { found: usize, expected: usize },
-    #[error("{found} fields where the header has {expected} (if a title precedes the header, use --skip-lines)")]
+    #[error(
+        "{found} fields where the header has {expected} (if a title precedes the header, use --skip-lines; if a space \
+         precedes an opening quote, use --trim-strings)"
+    )]
     LongRow { found: usize, expected: usize },
     #[error("column {column:?}: {problem}")]
     Value { column: String, problem: String },
-    #[error("the id is empty")]
+    #[error("the id is empty or stands for a missing value")]
     EmptyId,
     #[error("column {0} holds an id that is neither a string nor an integer: convert the column to one of these")]
     IdType(usize),

@@ -189,10 +189,14 @@ impl NodeLayout {
 impl EdgeLayout {
     pub(super) fn row(&self, record: &StringRecord, notation: &Notation, ids: &Ids) -> Result<CreateEdge, RowError> {
         let properties = self.shared.properties(record, notation)?;
+        let node = |end: &End| match end.node(record, ids) {
+            Err(RowError::UnknownNode { id, .. }) if notation.is_missing(&id) => Err(RowError::EmptyId),
+            found => found,
+        };
         Ok(CreateEdge {
             r#type: self.edge_type(record)?,
-            source: Some(self.start.node(record, ids)?),
-            target: Some(self.end.node(record, ids)?),
+            source: Some(node(&self.start)?),
+            target: Some(node(&self.end)?),
             properties,
         })
     }

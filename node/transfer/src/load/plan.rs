@@ -93,7 +93,7 @@ impl Plan {
             plan.add(tables, roles.guess_types, |header| {
                 header::nodes(header, labels, id_type).map(Layout::Nodes)
             })?;
-            plan.note_without_id(name);
+            plan.note_without_id(name, roles.guess_types);
         }
         for (tables, edge_type) in edges {
             if is_plain(&tables) {
@@ -228,15 +228,16 @@ impl Plan {
     }
 
     /// Most often that is a mistake; a header whose columns were not recognised shows here, too.
-    fn note_without_id(&mut self, name: &str) {
+    fn note_without_id(&mut self, name: &str, guesses_types: bool) {
         let Some(source) = self.nodes.last().filter(|source| source.layout.id.is_empty()) else {
             return;
         };
         let keys = source.layout.shared.properties.iter().map(|column| column.key.as_str());
         let keys = keys.collect::<Vec<_>>().join(", ");
+        let advice = if guesses_types { "" } else { " and --guess-types" };
         self.notes.push(format!(
             "{name} has no column :ID, so no relationship can name its nodes; their properties are {keys} (see \
-             --id-column and --guess-types)"
+             --id-column{advice})"
         ));
     }
 

@@ -9,7 +9,7 @@ use std::sync::LazyLock;
 
 use kotoba_proto::v1::Value;
 use kotoba_proto::value::from_json;
-use regex::Regex;
+use regex::{Regex, bytes};
 use serde::Deserializer;
 use serde::de::{MapAccess, Visitor};
 use serde_json::Value as Json;
@@ -35,10 +35,10 @@ type Entries = Vec<(String, Json)>;
 pub(super) enum RecordSyntax {
     JsonLines,
     JsonArray,
-    /// The list `nodes` of node-link JSON. If the nodes are numbered, one without the key `id` has its position as its id.
-    Nodes {
-        are_numbered: bool,
-    },
+    /// The list `nodes` of node-link JSON.
+    Nodes,
+    /// The same list, in which each node gets its position as the key `id`.
+    NumberedNodes,
     /// The list `links` or `edges` of node-link JSON.
     Links,
     /// Two ids are followed by a dictionary of Python.
@@ -48,7 +48,11 @@ pub(super) enum RecordSyntax {
 impl RecordSyntax {
     /// Returns the columns that come before the keys of the records.
     pub(super) fn first_columns(self) -> &'static [&'static str] {
-        if self == RecordSyntax::NetworkX { &ENDS } else { &[] }
+        match self {
+            Self::NetworkX => &ENDS,
+            Self::NumberedNodes => &["id"],
+            Self::JsonLines | Self::JsonArray | Self::Nodes | Self::Links => &[],
+        }
     }
 }
 
@@ -76,7 +80,9 @@ impl RecordRows {
         let text = match syntax {
             RecordSyntax::JsonLines | RecordSyntax::NetworkX => Text::Lines(BufReader::new(text), Vec::new()),
             RecordSyntax::JsonArray => Text::Objects(JsonValues::new(Lines::new(text)?, 1, &[])),
-            RecordSyntax::Nodes { .. } => Text::Objects(JsonValues::new(Lines::new(text)?, 2, &["nodes"])),
+            RecordSyntax::Nodes | RecordSyntax::NumberedNodes => {
+                Text::Objects(JsonValues::new(Lines::new(text)?, 2, &["nodes"]))
+            }
             RecordSyntax::Links => Text::Objects(JsonValues::new(Lines::new(text)?, 2, &["links", "edges"])),
         };
         Ok(RecordRows {
@@ -87,9 +93,11 @@ impl RecordRows {
         })
     }
 
-    /// Reads all lines, and returns the header with their new keys added.
-    pub(super) fn extend_header(mut self, mut header: Header) -> io::Result<Header> {
+    /// Reads all records, and adds their new keys to a header. Returns the problem of the first bad record.
+    pub(super) fn extend_header(mut self, header: &mut Header) -> io::Result<Option<String>> {
+        let mut problem = None;
         while let Some(entries) = self.next_entries()? {
+            problem = problem.or_else(|| entries.as_ref().err().cloned());
             for (key, _) in entries.unwrap_or_default() {
                 self.positions.entry(key).or_insert_with_key(|key| {
                     header.push_field(key);
@@ -100,7 +108,7 @@ impl RecordRows {
                 return Err(io::Error::other(format!("the lines have more than {MAX_KEYS} keys")));
             }
         }
-        Ok(header)
+        Ok(problem)
     }
 
     fn next_entries(&mut self) -> io::Result<Option<Result<Entries, String>>> {
@@ -123,10 +131,7 @@ impl RecordRows {
                     return Ok(None);
                 }
                 let mut entries = json_entries(&values.object);
-                if self.syntax == (RecordSyntax::Nodes { are_numbered: true })
-                    && let Ok(entries) = &mut entries
-                    && !entries.iter().any(|(key, _)| key == "id")
-                {
+                if let (RecordSyntax::NumberedNodes, Ok(entries)) = (self.syntax, &mut entries) {
                     entries.push(("id".to_owned(), self.number.into()));
                 }
                 self.number += 1;
@@ -151,6 +156,7 @@ impl CellReader for RecordRows {
 }
 
 fn json_entries(line: &[u8]) -> Result<Entries, String> {
+    static NOT_FINITE: LazyLock<bytes::Regex> = LazyLock::new(|| pattern(r"[:,\[]\s*-?(NaN|Infinity)\s*[,\]}]"));
     if has_large_integer(line) {
         return Err("an integer has more than 64 bits: write it as a string".to_owned());
     }
@@ -158,7 +164,12 @@ fn json_entries(line: &[u8]) -> Result<Entries, String> {
     let entries = json
         .deserialize_map(InOrder)
         .and_then(|entries| json.end().map(|()| entries));
-    entries.map_err(|error| format!("the line is not a JSON object: {error}"))
+    entries.map_err(|error| {
+        if error.is_syntax() && NOT_FINITE.is_match(line) {
+            return "JSON has no NaN or Infinity: write null instead (allow_nan=False makes Python refuse them)".into();
+        }
+        format!("the record is not a JSON object: {error}")
+    })
 }
 
 /// Reads an object without sorting its keys, because the first column may be the id.

@@ -52,9 +52,13 @@ pub(super) fn complete(tables: &mut [Table], layout: &mut Layout) -> Result<Vec<
             count < SAMPLED_ROWS
         })?;
     }
-    let is_stored = |index: &usize| layout.shared().properties.iter().any(|column| column.index == *index);
-    let unstored = id_columns.iter().filter(|index| !is_stored(index));
-    uses.extend(unstored.map(|index| (*index, ColumnUse::Id)));
+    // Ids are strings from the first row on if they are not stored, or if the user has asked for strings.
+    let may_be_integer = |column: &&Column| !tables[0].has_id_type || column.value_type != ValueType::String;
+    let integers = Vec::from_iter(layout.shared().properties.iter().filter(may_be_integer));
+    let strings = id_columns
+        .iter()
+        .filter(|index| integers.iter().all(|column| column.index != **index));
+    uses.extend(strings.map(|index| (*index, ColumnUse::Id)));
     set_uses(tables, uses);
 
     let mut json_lists = BTreeSet::new();

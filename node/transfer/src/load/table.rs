@@ -9,6 +9,7 @@ use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 
 use super::cells::{ColumnUse, TypedFile};
 use super::dialect::{Dialect, Format, Spaces, lines_above_header, named_delimiter};
+use super::edge_list::ENDS;
 use super::edge_list::lines::{AsCsv, Separation};
 use super::edits::Edits;
 use super::error::{LayoutError, LoadError};
@@ -78,13 +79,7 @@ impl Table {
             FileKind::Csv => {}
             FileKind::Parquet => return Self::of_parquet(inputs, header, dialect),
             FileKind::Json(_) if header.is_some() => return Err(first.misunderstood(LayoutError::NotCsv("JSON"))),
-            FileKind::Json(syntax) => {
-                let tables = Self::of_records(inputs.clone(), syntax, dialect)?;
-                if tables[0].header.is_empty() {
-                    return Err(first.misunderstood(LayoutError::OtherJson));
-                }
-                return Ok(tables);
-            }
+            FileKind::Json(syntax) => return Self::of_records(inputs, syntax, dialect),
             FileKind::NodeLink => return Err(first.misunderstood(LayoutError::WholeGraph("node-link JSON"))),
             FileKind::Exported => return Err(first.misunderstood(LayoutError::PartOfExport)),
             FileKind::ApocJson => return Err(first.misunderstood(LayoutError::WholeGraph("APOC's JSON"))),
@@ -135,11 +130,18 @@ impl Table {
         if has_delimiter || dialect.quote.is_some() || dialect.skip_lines.is_some() {
             return Err(inputs[0].misunderstood(LayoutError::NotCsv("one whose records name their values")));
         }
-        let mut header = Header::from(syntax.first_columns());
+        let (mut header, mut problem) = (Header::from(syntax.first_columns()), None);
         for input in &inputs {
             let rows = RecordRows::new(input.text(dialect.encoding, &Arc::default())?, syntax, header.iter());
-            let extended = rows.and_then(|rows| rows.extend_header(header));
-            header = extended.map_err(|source| input.unreadable(source))?;
+            let extended = rows.and_then(|rows| rows.extend_header(&mut header));
+            problem = problem.or(extended.map_err(|source| input.unreadable(source))?);
+        }
+        match (header.is_empty(), syntax, problem) {
+            (false, ..) | (true, RecordSyntax::Nodes, None) => {}
+            // The load then reports each link, if there is any, as a bad row.
+            (true, RecordSyntax::Links, _) => header.extend(ENDS),
+            (true, _, Some(problem)) => return Err(inputs[0].misunderstood(LayoutError::NoRecord(problem))),
+            (true, _, None) => return Err(inputs[0].misunderstood(LayoutError::OtherJson)),
         }
         let first = Table {
             header: Arc::new(header),

@@ -19,6 +19,8 @@ pub(in crate::load) struct JsonValues {
     keys: &'static [&'static str],
     /// The last string in the outermost map, with its opening quote.
     key: Vec<u8>,
+    /// True until one of `keys` has had a list.
+    lacks_list: bool,
     /// True if the last outer bracket has opened a map, in which strings are keys.
     is_in_map: bool,
     /// The text of the last object.
@@ -55,6 +57,7 @@ impl JsonValues {
             depth,
             keys,
             key: Vec::new(),
+            lacks_list: !keys.is_empty(),
             is_in_map: false,
             object: Vec::new(),
         }
@@ -77,6 +80,7 @@ impl JsonValues {
                 }
                 b'{' | b'[' => {
                     self.is_in_map = byte == b'{';
+                    self.lacks_list &= depth != 1 || !self.is_wanted();
                     true
                 }
                 b',' | b':' => true,
@@ -99,6 +103,10 @@ impl JsonValues {
             self.text.consume(1);
         }
         match self.nesting.depth {
+            0 if self.lacks_list => Err(invalid(format!(
+                "the JSON object has no list named {}: convert it to node-link JSON, or read it with apoc.load.json",
+                self.keys.join(" or ")
+            ))),
             0 => Ok(None),
             _ => Err(self.cut_short()),
         }

@@ -35,6 +35,7 @@ fn node_link_json_is_a_graph() {
         let named = outcome(content, "--nodes @f=P --relationships @f=R");
         assert_eq!(named, r#"P id="a"; P id="b" n=1; -R-> w=0.5"#);
     }
+    assert_eq!(outcome(r#"{"nodes":[{"id":1}],"links":[]}"#, "@f"), "Node id=1");
 }
 
 #[test]
@@ -43,8 +44,14 @@ fn a_node_without_an_id_is_named_by_its_position() {
     let loaded = text(content, "--nodes @f=P").unwrap();
     assert_eq!(loaded.graph, [r#"P id=0 name="a""#, r#"P id=1 name="b""#, "-RELATED->"]);
     assert_eq!(loaded.ends, ["1>0"]);
+    loaded.assert_says(&["its position in the list"]);
     let by_name = content.replace(":1", r#":"b""#).replace(":0", r#":"a""#);
+    assert_has(&outcome(&by_name, "@f"), "--id-column 'name'");
     assert_eq!(text(by_name, "@f --id-column name").unwrap().ends, ["b>a"]);
+    let numbers = content.replace(r#""a""#, "1").replace(r#""b""#, "0");
+    assert_has(&outcome(&numbers, "@f"), "--id-column 'name'");
+    assert_eq!(text(numbers, "@f --id-column id").unwrap().ends, ["1>0"]);
+    assert_has(&outcome(content.replace(":1", r#":"1""#), "@f"), "--id-column 'KEY'");
 }
 
 #[test]
@@ -60,7 +67,11 @@ fn other_json_is_refused() {
     let (other_form, other_value) = ("the file is JSON, but neither", "neither a node nor a relationship");
     for (content, expected) in [
         ("{\n\"name\": \"Ada\"\n}", other_form),
-        (r#"{"elements":{"nodes":[{"id":1}]}}"#, other_form),
+        (r#"{"elements":{"nodes":[{"id":1}]}}"#, "no list named nodes"),
+        (r#"{"nodes":[{"id":1}],"rels":[]}"#, "no list named links or edges"),
+        (r#"{"nodes":[{"id":0}],"links":[[0,0]]}"#, "f:1: the record is not"),
+        (r#"{"nodes":[{"id":0}],"links":[{"w":-Infinity}]}"#, "f:1: JSON has no"),
+        (r#"[{"id":1,"w":NaN}]"#, "allow_nan=False"),
         (r#"[{"id":1},"x"]"#, other_value),
         (r#"{"nodes":["a"],"links":[{"source":0,"target":0}]}"#, other_value),
         (r#"[{"id":1},{"id":2}"#, "not complete"),

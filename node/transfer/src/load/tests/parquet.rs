@@ -87,6 +87,8 @@ fn ids_beyond_the_signed_integers_are_strings() {
         assert_eq!(loaded.ends, [format!("{0}>{0}", u64::MAX), "1>1".to_owned()]);
     }
     assert_eq!(load("small", ["hash", "decimal"]).graph[..2], ["small=1", "small=2"]);
+    let command = "--nodes @hashes.parquet --id-column small --id-type string --skip-bad-rows";
+    assert_has(&load_in(&sample(""), command).unwrap().graph[0], r#"small="1""#);
 }
 
 #[test]

@@ -89,6 +89,8 @@ fn a_value_that_turns_numbers_or_dates_into_strings_is_named() {
     }
     let titles = column("v", &["1984", "Emma", "Ulysses"], "--guess-types");
     assert_eq!(titles.unwrap().said, "");
+    let without_id = text("n\n1\n", "--nodes @f --guess-types").unwrap();
+    without_id.assert_says(&["(see --id-column)"]);
 }
 
 #[test]
@@ -98,6 +100,7 @@ fn short_rows_are_filled_on_request() {
         &outcome(table, "@f"),
         "f:3: 2 fields where the header has 3 (--fill-short-rows",
     );
+    assert_has(&outcome("id,s\n1, \"a, b\"\n", "@f"), "use --trim-strings");
     let filled = outcome(table, "@f --fill-short-rows");
     assert_eq!(filled, r#"Node id=1 name="a" taxon=9; Node id=2 name="b""#);
 }
@@ -313,7 +316,7 @@ fn a_refusal_names_its_cause() {
         ("a,b\n1,2\n", "--relationships @f", "--start-column"),
         ("age,name\n1,a\n", "@f", "neither :ID nor :START_ID"),
         (":ID,schema:name\n", "@f", "write schema:name:string"),
-        ("{\"id\":1}\n[]\n", "@f", "f:2: the line is not a JSON object"),
+        ("{\"id\":1}\n[]\n", "@f", "f:2: the record is not a JSON object"),
         ("{\"id\":true}\n", "@f", "neither a string nor an integer"),
         ("{\"id\":1,\"a.b\":1,\"a\":{\"b\":2}}\n", "@f --flatten", "two values"),
         ("// movies\nCREATE (:A)\n", "@f", "a Cypher script"),

@@ -5,17 +5,20 @@
 pub(super) mod lines;
 mod outline;
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
+
+use regex::Regex;
 
 use self::lines::{Separation, are_numbers};
 use self::outline::{Outline, fields};
-use super::dialect::Dialect;
-use super::error::{LayoutError, LoadError};
+use super::dialect::{DELIMITERS, Dialect};
+use super::error::{LayoutError, LoadError, excerpt};
 use super::field::{Decimal, is_usual_null};
 use super::file_kind::{FileKind, check_later_file, recognise};
 use super::guess::ends;
 use super::guess::roles::{self, Roles};
 use super::input::Input;
+use super::pattern;
 use super::records::RecordSyntax;
 use super::table::{Header, Table, join_options};
 
@@ -58,6 +61,9 @@ pub(super) fn tables(
     };
     first.edits.fills_rows = true;
     let rows = first.first_rows()?;
+    if roles.start_column.is_none() {
+        refuse_matrix(&rows).map_err(misunderstood)?;
+    }
     let first_row = rows.first().cloned().unwrap_or_default();
     let names_columns = |header: &Header| {
         roles
@@ -82,12 +88,8 @@ pub(super) fn tables(
             names
         }
         comment => {
-            if roles.start_column.is_none() && ends::are_triples(&rows) {
-                return Err(misunderstood(LayoutError::ambiguous(
-                    "the second column has a few words that the first and the third lack".to_owned(),
-                    "they are the types of triples, add --start-column 1 --type-column 2 --end-column 3",
-                    "they are nodes, add --start-column 1 --end-column 2",
-                )));
+            if roles.start_column.is_none() {
+                refuse_other_meanings(&outline, &rows).map_err(misunderstood)?;
             }
             notes_on_first_lines(&outline, &rows, comment)
                 .into_iter()
@@ -123,6 +125,44 @@ fn refuse_late_header(outline: &Outline) -> Result<(), LayoutError> {
     })
 }
 
+/// Fails if the first row, after an empty corner, repeats the first column.
+fn refuse_matrix(rows: &[Header]) -> Result<(), LayoutError> {
+    let Some(first) = rows.first().filter(|first| first.get(0) == Some("") && rows.len() > 2) else {
+        return Ok(());
+    };
+    if rows.len() <= first.len() && first.iter().zip(rows).all(|(name, row)| row.get(0) == Some(name)) {
+        return Err(LayoutError::Unsupported("an adjacency matrix", "an edge list"));
+    }
+    Ok(())
+}
+
+/// Fails if the first two columns of a file that seems to have no header may be something other than ends.
+fn refuse_other_meanings(outline: &Outline, rows: &[Header]) -> Result<(), LayoutError> {
+    static PREAMBLE: LazyLock<Regex> =
+        LazyLock::new(|| pattern(r"^(p (edge|col|sp|max|min) +\d+ +\d+ *$|[,;\t]0[,;\t]1\b)"));
+    let (observation, meaning) =
+        if let Some((number, line)) = outline.first_lines.iter().find(|(_, line)| PREAMBLE.is_match(line)) {
+            (
+                format!("line {number}, {:?}, is a header of DIMACS or pandas", excerpt(line)),
+                format!("the ends follow the first column, add --skip-lines {number} --start-column 2 --end-column 3"),
+            )
+        } else if ends::are_triples(rows) {
+            (
+                "the second column has a few words that the first and the third lack".to_owned(),
+                "they are the types of triples, add --start-column 1 --type-column 2 --end-column 3".to_owned(),
+            )
+        } else if let Some(stem) = ends::numbered_name(rows) {
+            (
+                format!("only the first row has ids such as {stem}1"),
+                format!("it is the header, add --start-column '{stem}1' --end-column '{stem}2'"),
+            )
+        } else {
+            return Ok(());
+        };
+    let otherwise = "each row begins with two nodes, add --start-column 1 --end-column 2";
+    Err(LayoutError::ambiguous(observation, &meaning, otherwise))
+}
+
 /// Returns whether the first row names the columns. The second row shows what values look like.
 fn is_header(rows: &[Header]) -> bool {
     let Some(first) = rows.first() else {
@@ -138,6 +178,7 @@ fn is_header(rows: &[Header]) -> bool {
     );
     let has_no_number = !first.iter().any(Decimal::is_number);
     roles::has_ends(first)
+        || ends::route(first).is_some()
         || above_number.starts_with(&[true, true])
         || has_no_number && above_number.iter().skip(2).any(|is_above| *is_above)
 }
@@ -159,6 +200,8 @@ fn fitting_comment(outline: &Outline, first_row: &Header) -> Option<Comment> {
     let pairs = ends::named_pairs(&names);
     let is_header = match Vec::from_iter(&names)[..] {
         [] | [_] => false,
+        // Words between blanks may be a sentence such as `# edges from to`, which must not move the ends.
+        _ if !text.contains(DELIMITERS) => names.len() > ENDS.len() && pairs == [[0, 1]],
         // Later rows may have a weight that two names lack, so these count only if they change the meaning of the ends.
         [start, end] => pairs == [[1, 0]] || is_delimited && ends::may_be_two_kinds([start, end]),
         _ => is_delimited || !pairs.is_empty(),
@@ -175,13 +218,16 @@ fn fitting_comment(outline: &Outline, first_row: &Header) -> Option<Comment> {
 /// Returns the notes about first lines that are loaded in one of two possible ways.
 fn notes_on_first_lines(outline: &Outline, rows: &[Header], comment: Option<Comment>) -> Vec<String> {
     let mut notes = Vec::new();
-    if let Some(Comment { line, names, .. }) = comment.filter(|comment| comment.names.len() > ENDS.len()) {
-        notes.push(format!(
-            "line {line} is skipped as a comment; if it is the header, add --start-column '{}' --end-column '{}'",
-            &names[0], &names[1]
-        ));
+    if let Some(Comment { line, names, .. }) = comment {
+        let [start, end] = ends::named_pairs(&names).first().copied().unwrap_or([0, 1]);
+        if names.len() > ENDS.len() || start > end {
+            notes.push(format!(
+                "line {line} is skipped as a comment; if it is the header, add --start-column '{}' --end-column '{}'",
+                &names[start], &names[end]
+            ));
+        }
     }
-    let Some(((line, _), first)) = outline.first_lines.first().zip(rows.first()) else {
+    let Some(((line, text), first)) = outline.first_lines.first().zip(rows.first()) else {
         return notes;
     };
     if first.iter().filter(|field| !field.is_empty()).count() < ENDS.len() {
@@ -195,10 +241,24 @@ fn notes_on_first_lines(outline: &Outline, rows: &[Header], comment: Option<Comm
                 .to_owned(),
         );
     }
-    if !outline.has_banner && may_give_sizes(outline, rows) {
+    if outline.has_banner {
+        return notes;
+    }
+    let doubts = [
+        (may_give_sizes(outline, rows), "gives the numbers of nodes and edges"),
+        (["0,1", "0,1,2"].contains(&text.as_str()), "is a header of pandas"),
+    ];
+    for (_, meaning) in doubts.iter().filter(|(applies, _)| *applies) {
         notes.push(format!(
-            "line {line} is loaded as a relationship; if it gives the numbers of nodes and edges, add --skip-lines {line}"
+            "line {line} is loaded as a relationship; if it {meaning}, add --skip-lines {line}"
         ));
+    }
+    let is_numbered = |(number, row): (usize, &Header)| row.len() > ENDS.len() && row[0].parse() == Ok(number);
+    if rows.len() > 2 && rows.iter().enumerate().all(is_numbered) {
+        notes.push("if the first column only numbers the rows, add --start-column 2 --end-column 3".to_owned());
+    }
+    if first.len() > 3 && outline.line_count == first.len() as u64 {
+        notes.push("each line is loaded as one relationship; an adjacency matrix must be converted first".to_owned());
     }
     notes
 }

@@ -31,6 +31,8 @@ const PAIRS: [[&str; 2]; 15] = [
     ["from", "to"],
     ["start", "end"],
 ];
+/// These name the ends only in a file that is known to hold relationships, because flights and parcels may be nodes.
+const ROUTES: [[&str; 2]; 2] = [["origin", "destination"], ["origin", "dest"]];
 /// `source_id` and `FromNodeId` name ends too. A pair with an earlier suffix is preferred.
 const SUFFIXES: [&str; 5] = ["id", "nodeid", "node", "", "address"];
 /// The usual names of a column that identifies a row.
@@ -40,10 +42,19 @@ const ROWS_FOR_UNIQUENESS: usize = 10;
 
 /// Returns the pairs of columns that have usual names and the best suffix.
 pub(in crate::load) fn named_pairs(header: &Header) -> Vec<[usize; 2]> {
+    find_pairs(header, &PAIRS)
+}
+
+/// Returns the columns of an origin and a destination.
+pub(in crate::load) fn route(header: &Header) -> Option<[usize; 2]> {
+    find_pairs(header, &ROUTES).first().copied()
+}
+
+fn find_pairs(header: &Header, usual: &[[&str; 2]]) -> Vec<[usize; 2]> {
     let names = Vec::from_iter(header.iter().map(simplified));
     let with_suffix = |suffix: &str| {
         let find = |end: &str| names.iter().position(|name| name.strip_prefix(end) == Some(suffix));
-        Vec::from_iter(PAIRS.iter().filter_map(|[start, end]| Some([find(start)?, find(end)?])))
+        Vec::from_iter(usual.iter().filter_map(|[start, end]| Some([find(start)?, find(end)?])))
     };
     let mut pairs = SUFFIXES.into_iter().map(with_suffix);
     pairs.find(|pairs| !pairs.is_empty()).unwrap_or_default()
@@ -72,22 +83,43 @@ pub(super) fn of(header: &Header, rows: &[StringRecord], is_edge_list: bool) -> 
         0 | 1 => false,
         2 => true,
         _ if TYPES.contains(&&*name(first)) || TYPES.contains(&&*name(first + 1)) => false,
+        _ if has_later_twin(header, first) => false,
         _ => !is_row_id(&header[first]) && !have_rivals(rows, first, header.len()),
     };
-    (is_edge_list && is_clear).then_some([first, first + 1])
+    route(header).or((is_edge_list && is_clear).then_some([first, first + 1]))
 }
 
 /// Returns whether the names of two ends differ by more than a direction, as `userId` and `movieId` do.
 ///
 /// The pairs `user1` and `user2`, `page_a` and `page_b`, and `src_ip` and `dst_ip` each name one kind of node.
 pub(in crate::load) fn may_be_two_kinds(names: [&str; 2]) -> bool {
+    nouns(names[0]) != nouns(names[1]) && named_pairs(&Header::from(names.as_slice())).is_empty()
+}
+
+/// Returns the words of a name, without those that give a direction.
+fn nouns(name: &str) -> Vec<String> {
     static WORD: LazyLock<Regex> = LazyLock::new(|| pattern(r"\p{Lu}?[\p{Ll}\p{Lo}]+|\p{Lu}+"));
     let is_direction = |word: &str| word.len() == 1 || word == "origin" || PAIRS.as_flattened().contains(&word);
-    let [start, end] = names.map(|name| {
-        let words = WORD.find_iter(name).map(|word| word.as_str().to_lowercase());
-        Vec::from_iter(words.filter(|word| !is_direction(word)))
-    });
-    start != end && named_pairs(&Header::from(names.as_slice())).is_empty()
+    let words = WORD.find_iter(name).map(|word| word.as_str().to_lowercase());
+    words.filter(|word| !is_direction(word)).collect()
+}
+
+/// Returns whether the name of the first column ends like a later one but not like the second, as in `src_ip,port,dst_ip`.
+fn has_later_twin(header: &Header, first: usize) -> bool {
+    let last = Vec::from_iter(header.iter().skip(first).map(|name| nouns(name).pop()));
+    last[0].is_some() && last[0] != last[1] && last[2..].contains(&last[0])
+}
+
+/// Returns `name` if the first row begins with `name1` and `name2`, and no other row has such an id.
+pub(in crate::load) fn numbered_name(rows: &[StringRecord]) -> Option<&str> {
+    let (first, others) = rows.split_first().filter(|(_, others)| !others.is_empty())?;
+    let stem = first.get(0)?.strip_suffix('1')?;
+    let is_word = stem.len() > 2 && !stem.contains(|c: char| c.is_ascii_digit());
+    let recurs = others
+        .iter()
+        .flat_map(|row| row.iter().take(2))
+        .any(|id| id.starts_with(stem));
+    (is_word && !recurs && first.get(1)?.strip_suffix('2') == Some(stem)).then_some(stem)
 }
 
 fn is_row_id(column: &str) -> bool {
@@ -122,7 +154,8 @@ pub(in crate::load) fn are_triples(rows: &[StringRecord]) -> bool {
     let are_few_words = middle.kind == Kind::Text && middle.distinct.len() <= objects.distinct.len();
     let are_apart = middle.shared_with(&subjects) + middle.shared_with(&objects) == 0;
     let has_repeats = middle.distinct.len() < rows.len();
-    are_few_words && are_apart && (objects.shared_with(&subjects) > 0 || objects.kind == Kind::Text && has_repeats)
+    let may_be_ids = objects.kind == Kind::Text || [subjects.kind, objects.kind] == [Kind::Number; 2];
+    are_few_words && are_apart && (objects.shared_with(&subjects) > 0 || may_be_ids && has_repeats)
 }
 
 /// The values that a column has in the first rows.

@@ -82,6 +82,12 @@ fn the_ends_are_the_columns_that_leave_no_doubt() {
         ("hash,from_address,to_address,value\nx,a,b,1\n", "a>b"),
         ("user,friend,since\n1,2,2020\n", "1>2"),
         ("type,kind\n1,2\n", "1>2"),
+        ("airline,origin,destination\nUA,a,b\n", "a>b"),
+        ("gene_a,gene_b,type_a,n\n1,2,3,4\n", "1>2"),
+        ("user1,user2\nuser2,user3\n", "user1>user2 user2>user3"),
+        ("# Format: source target\n1 2 5\n", "1>2"),
+        ("% from -> to\n1 2 5\n", "1>2"),
+        ("# target source\n1 2\n", "1>2"),
         ("a b knows\nc d knows\n", "a>b c>d"),
     ] {
         assert_eq!(edge_list(content, "").unwrap().ends.join(" "), expected, "{content:?}");
@@ -92,6 +98,8 @@ fn the_ends_are_the_columns_that_leave_no_doubt() {
         &format!("n,fan,idol\n{numbered}"),
         "tx,buyer,seller,sum\nt1,a,b,5\n",
         "drug,relation,gene\n1,treats,2\n",
+        "src_ip,src_port,dst_ip,dst_port\na,1,b,2\n",
+        "user_id,user_name,friend_id,friend_name\n1,a,2,b\n",
         "type,u,v\nknows,1,2\n",
         "day,u,v\n2020-01-01,1,2\n",
         "u,v,start,end\n1,2,1700000000,1700000009\n",
@@ -132,8 +140,19 @@ fn a_line_of_sizes_is_skipped_if_the_format_has_one_and_is_otherwise_named() {
     let parts = of_files(&[("a", part), ("b", part)], "--edge-list @a,@b");
     let graph = parts.unwrap().graph;
     assert_eq!(graph, ["Node id=1", "Node id=2", "-RELATED->", "-RELATED->"]);
-    for content in ["379 914\n1 2 0.5\n", "3 2\n1 2\n2 3\n", "3 3 2\n1 2\n2 3\n"] {
+    for content in [
+        "379 914\n1 2 0.5\n",
+        "3 2\n1 2\n2 3\n",
+        "3 3 2\n1 2\n2 3\n",
+        "0,1\n5,6\n",
+    ] {
         edge_list(content, "").unwrap().assert_says(&["add --skip-lines 1"]);
+    }
+    for (content, note) in [
+        ("0,5,6\n1,5,7\n2,6,7\n", "numbers the rows"),
+        (&"0 1 0 1\n".repeat(4), "matrix"),
+    ] {
+        edge_list(content, "").unwrap().assert_says(&[note]);
     }
     assert_eq!(edge_list("1 2\n2 3\n3 1\n", "").unwrap().said, "");
 }
@@ -143,6 +162,11 @@ fn a_line_with_two_meanings_is_refused_with_the_option_for_each() {
     for (content, expected) in [
         ("1 2 0,5\n2 3 1,5\n", ["--delimiter ' '", "--delimiter ','"]),
         ("a b 0,5\n", ["--delimiter ' '", "--delimiter ','"]),
+        ("1 isa 2\n3 isa 4\n", ["--type-column 2", "--end-column 2"]),
+        ("hero1,hero2\na,b\n", ["--end-column 'hero2'", "--end-column 2"]),
+        (",0,1\n0,5,6\n", ["--skip-lines 1 --start-column 2", "--end-column 2"]),
+        ("c x\np edge 2 1\ne 1 2\n", ["--skip-lines 2", "--end-column 2"]),
+        (",a,b\na,0,1\nb,1,0\n", ["adjacency matrix", "an edge list"]),
         ("(1, 2)\n", ["without brackets", "--delimiter"]),
         ("source,target\n1,NULL\n3,NULL\n", ["--null 'NULL'", "--id-type string"]),
         (
@@ -177,6 +201,9 @@ fn an_id_that_may_not_be_meant_is_named() {
     total.assert_says(&[r#"strings because of the id "Sum""#]);
     let skipped = edge_list("1,2\n3,NULL\n", "--null NULL --skip-bad-rows").unwrap();
     assert_eq!(skipped.graph, ["Node id=1", "Node id=2", "-RELATED->"]);
+    let tables = [("n", "id\n1\n"), ("r", "source,target\n1,NULL\n")];
+    let refused = of_files(&tables, "--nodes @n --relationships @r --null NULL").unwrap_err();
+    assert_has(&refused, "r:2: the id is empty or stands for a missing value");
 }
 
 #[test]

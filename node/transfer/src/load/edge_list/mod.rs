@@ -12,7 +12,7 @@ use regex::Regex;
 use self::lines::{Separation, are_numbers};
 use self::outline::{Outline, fields};
 use super::dialect::{DELIMITERS, Dialect};
-use super::error::{LayoutError, LoadError, excerpt};
+use super::error::{LayoutError, LoadError};
 use super::field::{Decimal, is_usual_null};
 use super::file_kind::{FileKind, check_later_file, recognise};
 use super::guess::ends;
@@ -61,10 +61,13 @@ pub(super) fn tables(
     };
     first.edits.fills_rows = true;
     let rows = first.first_rows()?;
-    if roles.start_column.is_none() {
-        refuse_matrix(&rows).map_err(misunderstood)?;
-    }
     let first_row = rows.first().cloned().unwrap_or_default();
+    if roles.start_column.is_none() && is_matrix(&first_row, &rows) {
+        return Err(misunderstood(LayoutError::Unsupported(
+            "an adjacency matrix",
+            "an edge list",
+        )));
+    }
     let names_columns = |header: &Header| {
         roles
             .edge_column_names()
@@ -125,40 +128,36 @@ fn refuse_late_header(outline: &Outline) -> Result<(), LayoutError> {
     })
 }
 
-/// Fails if the first row, after an empty corner, repeats the first column.
-fn refuse_matrix(rows: &[Header]) -> Result<(), LayoutError> {
-    let Some(first) = rows.first().filter(|first| first.get(0) == Some("") && rows.len() > 2) else {
-        return Ok(());
-    };
-    if rows.len() <= first.len() && first.iter().zip(rows).all(|(name, row)| row.get(0) == Some(name)) {
-        return Err(LayoutError::Unsupported("an adjacency matrix", "an edge list"));
-    }
-    Ok(())
+/// Returns whether the first row, after an empty corner, repeats the first column.
+fn is_matrix(first: &Header, rows: &[Header]) -> bool {
+    let is_mirrored = first.iter().zip(rows).all(|(name, row)| row.get(0) == Some(name));
+    first.get(0) == Some("") && (3..=first.len()).contains(&rows.len()) && is_mirrored
 }
 
 /// Fails if the first two columns of a file that seems to have no header may be something other than ends.
 fn refuse_other_meanings(outline: &Outline, rows: &[Header]) -> Result<(), LayoutError> {
     static PREAMBLE: LazyLock<Regex> =
         LazyLock::new(|| pattern(r"^(p (edge|col|sp|max|min) +\d+ +\d+ *$|[,;\t]0[,;\t]1\b)"));
-    let (observation, meaning) =
-        if let Some((number, line)) = outline.first_lines.iter().find(|(_, line)| PREAMBLE.is_match(line)) {
-            (
-                format!("line {number}, {:?}, is a header of DIMACS or pandas", excerpt(line)),
-                format!("the ends follow the first column, add --skip-lines {number} --start-column 2 --end-column 3"),
-            )
-        } else if ends::are_triples(rows) {
-            (
-                "the second column has a few words that the first and the third lack".to_owned(),
-                "they are the types of triples, add --start-column 1 --type-column 2 --end-column 3".to_owned(),
-            )
-        } else if let Some(stem) = ends::numbered_name(rows) {
-            (
-                format!("only the first row has ids such as {stem}1"),
-                format!("it is the header, add --start-column '{stem}1' --end-column '{stem}2'"),
-            )
-        } else {
-            return Ok(());
-        };
+    // The comments of DIMACS begin with `c`.
+    let first = outline.first_lines.iter().find(|(_, line)| !line.starts_with('c'));
+    let (observation, meaning) = if let Some((number, _)) = first.filter(|(_, line)| PREAMBLE.is_match(line)) {
+        (
+            format!("line {number} looks like a header of DIMACS or pandas"),
+            format!("the ends follow the first column, add --skip-lines {number} --start-column 2 --end-column 3"),
+        )
+    } else if ends::are_triples(rows) {
+        (
+            "the second column has a few words that the first and the third lack".to_owned(),
+            "they are the types of triples, add --start-column 1 --type-column 2 --end-column 3".to_owned(),
+        )
+    } else if let Some(stem) = ends::numbered_name(rows) {
+        (
+            format!("only the first row has ids such as {stem}1"),
+            format!("it is the header, add --start-column '{stem}1' --end-column '{stem}2'"),
+        )
+    } else {
+        return Ok(());
+    };
     let otherwise = "each row begins with two nodes, add --start-column 1 --end-column 2";
     Err(LayoutError::ambiguous(observation, &meaning, otherwise))
 }

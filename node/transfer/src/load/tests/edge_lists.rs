@@ -201,6 +201,7 @@ fn an_id_that_may_not_be_meant_is_named() {
     total.assert_says(&[r#"strings because of the id "Sum""#]);
     let skipped = edge_list("1,2\n3,NULL\n", "--null NULL --skip-bad-rows").unwrap();
     assert_eq!(skipped.graph, ["Node id=1", "Node id=2", "-RELATED->"]);
+    assert_eq!(edge_list("1,2,3\n,0,1\n", "--skip-bad-rows").unwrap().ends, ["1>2"]);
     let tables = [("n", "id\n1\n"), ("r", "source,target\n1,NULL\n")];
     let refused = of_files(&tables, "--nodes @n --relationships @r --null NULL").unwrap_err();
     assert_has(&refused, "r:2: the id is empty or stands for a missing value");

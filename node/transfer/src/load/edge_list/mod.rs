@@ -94,7 +94,7 @@ pub(super) fn tables(
             if roles.start_column.is_none() {
                 refuse_other_meanings(&outline, &rows).map_err(misunderstood)?;
             }
-            notes_on_first_lines(&outline, &rows, comment)
+            notes_on_first_lines(&outline, &rows, comment, roles)
                 .into_iter()
                 .for_each(note);
             column_names(&first_row, roles)
@@ -215,14 +215,18 @@ fn fitting_comment(outline: &Outline, first_row: &Header) -> Option<Comment> {
 }
 
 /// Returns the notes about first lines that are loaded in one of two possible ways.
-fn notes_on_first_lines(outline: &Outline, rows: &[Header], comment: Option<Comment>) -> Vec<String> {
+fn notes_on_first_lines(outline: &Outline, rows: &[Header], comment: Option<Comment>, roles: &Roles) -> Vec<String> {
     let mut notes = Vec::new();
     if let Some(Comment { line, names, .. }) = comment {
         let [start, end] = ends::named_pairs(&names).first().copied().unwrap_or([0, 1]);
         if names.len() > ENDS.len() || start > end {
             notes.push(format!(
-                "line {line} is skipped as a comment; if it is the header, add --start-column '{}' --end-column '{}'",
-                &names[start], &names[end]
+                "line {line} is skipped as a comment; if it is the header and the ends are columns {} and {}, add \
+                 --start-column '{}' --end-column '{}'",
+                start + 1,
+                end + 1,
+                &names[start],
+                &names[end]
             ));
         }
     }
@@ -253,7 +257,7 @@ fn notes_on_first_lines(outline: &Outline, rows: &[Header], comment: Option<Comm
         ));
     }
     let is_numbered = |(number, row): (usize, &Header)| row.len() > ENDS.len() && row[0].parse() == Ok(number);
-    if rows.len() > 2 && rows.iter().enumerate().all(is_numbered) {
+    if roles.start_column.is_none() && rows.len() > 2 && rows.iter().enumerate().all(is_numbered) {
         notes.push("if the first column only numbers the rows, add --start-column 2 --end-column 3".to_owned());
     }
     if first.len() > 3 && outline.line_count == first.len() as u64 {

@@ -131,7 +131,7 @@ fn a_comment_that_names_the_columns_is_the_header() {
     }
     assert_eq!(edge_list("#target,source\n1,2\n", "").unwrap().ends, ["2>1"]);
     let unclear = edge_list("# u v time\n1 2 5\n", "").unwrap();
-    unclear.assert_says(&["if it is the header, add --start-column 'u' --end-column 'v'"]);
+    unclear.assert_says(&["columns 1 and 2, add --start-column 'u' --end-column 'v'"]);
 }
 
 #[test]

@@ -110,6 +110,10 @@ fn jobs_and_expiry_need_the_rights_to_write_and_to_manage_indexes_and_triggers_n
         }
         owner.run("CREATE (:Item)");
         assert_eq!(owner.count("Audit"), 1);
+        admin.install("failing", "after", "RETURN date('secret' + $transactionId)");
+        owner.run("CREATE (:Other)");
+        let error = super::trigger_status("failing", "error CONTAINS 'secret'");
+        assert_eq!([admin.query(&error), owner.query(&error)], ["true", "false"]);
         owner.run("CALL apoc.periodic.cancel('hourly')");
         assert_eq!(admin.query("SHOW JOBS YIELD name"), "'sessions'");
     });

@@ -116,7 +116,11 @@ impl Gateway {
         let runs = self.last_runs_of_cluster().await;
         let row = |(name, trigger): (&String, &Trigger)| {
             let state = if trigger.is_paused { "paused" } else { "active" };
-            let mut row = status_row(name, state, None, Subject::Trigger(trigger.id), &runs);
+            let subject = Subject::Trigger(trigger.id);
+            // An error can quote the statement or its parameters.
+            let hides_error = !rights.is_admin() && runs.get(&subject).is_some_and(|run| run.error.is_some());
+            let reason = hides_error.then(|| "the last run has failed: an admin sees why".to_owned());
+            let mut row = status_row(name, state, reason, subject, &runs);
             row.extend(row_of([
                 ("phase", trigger.phase().name().into()),
                 (

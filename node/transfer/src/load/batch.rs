@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::error::{Place, Rows};
 use super::ids::Ordinal;
+use super::short_hash;
 
 /// A batch of long texts is sent before it is full, well below the 16 MiB that members take.
 const MAX_BATCH_BYTES: usize = 1 << 20;
@@ -52,7 +53,7 @@ impl Batch {
     pub(super) fn operations(&self) -> Vec<Operation> {
         let mut rest = self.encoded.as_slice();
         let next = |_| Operation::decode_length_delimited(&mut rest).expect("this process has encoded it");
-        (0..self.rows.count()).map(next).collect()
+        (0..self.rows.places.len()).map(next).collect()
     }
 
     pub(super) fn bytes(&self) -> usize {
@@ -61,9 +62,7 @@ impl Batch {
 
     /// The hash by which a later run recognises the batch.
     pub(super) fn content(&self) -> Content {
-        let mut content = Content::default();
-        content.copy_from_slice(&blake3::hash(&self.encoded).as_bytes()[..16]);
-        content
+        short_hash(&self.encoded)
     }
 }
 
@@ -92,14 +91,14 @@ impl OpenBatches {
             rows: Rows::default(),
             counts: BTreeMap::new(),
         });
-        batch.rows.push(place);
+        batch.rows.places.push(place);
         batch.encoded.extend_from_slice(&row.operation);
         match batch.counts.get_mut(&*row.counted_as) {
             Some(count) => *count += 1,
             None => drop(batch.counts.insert(row.counted_as.to_string(), 1)),
         }
         self.bytes += row.operation.len();
-        if batch.rows.count() >= self.max_rows || batch.bytes() >= MAX_BATCH_BYTES {
+        if batch.rows.places.len() >= self.max_rows || batch.bytes() >= MAX_BATCH_BYTES {
             return self.take(row.pair);
         }
         (self.bytes > MAX_OPEN_BYTES).then(|| self.take_largest())?
@@ -136,10 +135,10 @@ mod tests {
                 file: "f".into(),
                 line: line.into(),
             };
-            sent += open.add(&row, place).map_or(0, |batch| batch.rows.count());
+            sent += open.add(&row, place).map_or(0, |batch| batch.rows.places.len());
             assert!(open.bytes <= MAX_OPEN_BYTES);
         }
         let rest = std::iter::from_fn(|| open.take_largest());
-        assert_eq!(sent + rest.map(|batch| batch.rows.count()).sum::<usize>(), 1_000);
+        assert_eq!(sent + rest.map(|batch| batch.rows.places.len()).sum::<usize>(), 1_000);
     }
 }

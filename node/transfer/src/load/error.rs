@@ -2,7 +2,7 @@
 
 use kotoba_import::rows::Problem;
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use kotoba_proto::ClusterError;
@@ -56,6 +56,13 @@ pub enum LoadError {
     /// The reading task panicked or was cancelled.
     #[error("reading stopped unexpectedly: {0}")]
     ReaderStopped(String),
+}
+
+impl LoadError {
+    pub(super) fn open(path: &Path, source: io::Error) -> Self {
+        let path = path.to_owned();
+        LoadError::Open { path, source }
+    }
 }
 
 impl CommandError for LoadError {
@@ -236,26 +243,14 @@ pub(super) fn excerpt(text: &str) -> String {
 
 /// The rows of one batch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Rows(Vec<Place>);
-
-impl Rows {
-    pub(super) fn push(&mut self, place: Place) {
-        self.0.push(place);
-    }
-
-    pub(super) fn count(&self) -> usize {
-        self.0.len()
-    }
-
-    pub(super) fn places(&self) -> impl Iterator<Item = &Place> {
-        self.0.iter()
-    }
+pub struct Rows {
+    pub(super) places: Vec<Place>,
 }
 
 /// The first and the last: between them there may be rows of other batches.
 impl std::fmt::Display for Rows {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self.places().min().zip(self.places().max()) {
+        match self.places.iter().min().zip(self.places.iter().max()) {
             Some((first, last)) if first.file == last.file => write!(f, "{first}-{}", last.line),
             Some((first, last)) => write!(f, "{first} to {last}"),
             None => Ok(()),

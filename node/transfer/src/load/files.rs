@@ -82,10 +82,8 @@ pub(super) fn of_folder(folder: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf>), L
     let all = listed(folder)?;
     let has_csv = all.iter().any(|path| is_csv(path));
     let has_tables = has_csv || all.iter().any(|path| is_parquet(path));
-    if !has_tables && all.iter().any(|path| is_partition(path) && has_parts(path)) {
-        return Ok((vec![folder.to_owned()], Vec::new()));
-    }
-    if is_table_of_spark(folder) {
+    let has_only_partitions = !has_tables && all.iter().any(|path| is_partition(path) && has_parts(path));
+    if has_only_partitions || is_table_of_spark(folder) {
         return Ok((vec![folder.to_owned()], Vec::new()));
     }
     let is_table = |path: &PathBuf| match (has_csv, has_tables) {
@@ -150,10 +148,8 @@ fn parts_in(folder: &Path) -> Result<Parts, LoadError> {
 /// Adds what a folder holds, with the contents of each partition in its place.
 fn add_entries(folder: &Path, level: usize, entries: &mut Vec<PathBuf>) -> Result<(), LoadError> {
     if level > MAX_PARTITION_LEVELS {
-        return Err(LoadError::Open {
-            path: folder.to_owned(),
-            source: io::Error::other(format!("partitions nest deeper than {MAX_PARTITION_LEVELS} levels")),
-        });
+        let problem = format!("partitions nest deeper than {MAX_PARTITION_LEVELS} levels");
+        return Err(LoadError::open(folder, io::Error::other(problem)));
     }
     for path in listed(folder)? {
         if is_partition(&path) {
@@ -203,10 +199,7 @@ fn is_parquet(path: &Path) -> bool {
 
 /// Files and folders in the order of their names, so that two runs read alike.
 fn listed(folder: &Path) -> Result<Vec<PathBuf>, LoadError> {
-    let failed = |source| LoadError::Open {
-        path: folder.to_owned(),
-        source,
-    };
+    let failed = |source| LoadError::open(folder, source);
     let mut files = Vec::new();
     for entry in fs::read_dir(folder).map_err(failed)? {
         let path = entry.map_err(failed)?.path();
@@ -227,16 +220,17 @@ fn name_of(path: &Path) -> Option<&str> {
 mod tests {
     use super::*;
 
+    fn folder_of<const N: usize>(names: [&str; N]) -> tempfile::TempDir {
+        crate::load::tests::files(&names.map(|name| (name, "")))
+    }
+
     fn names(files: &[PathBuf]) -> Vec<&str> {
         files.iter().filter_map(|file| name_of(file)).collect()
     }
 
     #[test]
     fn a_name_stands_for_one_file_for_several_or_for_all_that_fit() {
-        let folder = tempfile::tempdir().unwrap();
-        for name in ["h.csv", "part-1.csv", "part-2.csv", "a,b.csv", ".hidden.csv"] {
-            fs::write(folder.path().join(name), "").unwrap();
-        }
+        let folder = folder_of(["h.csv", "part-1.csv", "part-2.csv", "a,b.csv", ".hidden.csv"]);
         let at = |name: &str| folder.path().join(name).display().to_string();
         let found = |name: String| {
             let files = named(&name).unwrap();
@@ -260,10 +254,7 @@ mod tests {
 
     #[test]
     fn a_folder_has_tables_however_their_names_end_and_other_files() {
-        let folder = tempfile::tempdir().unwrap();
-        for name in ["a.csv", "B.CSV", "c.tsv", "d.csv.gz", "e.csv.zip", "notes.txt"] {
-            fs::write(folder.path().join(name), "").unwrap();
-        }
+        let folder = folder_of(["a.csv", "B.CSV", "c.tsv", "d.csv.gz", "e.csv.zip", "notes.txt"]);
         fs::create_dir(folder.path().join("parts.csv")).unwrap();
         let (tables, others) = of_folder(folder.path()).unwrap();
         assert_eq!(names(&tables), ["B.CSV", "a.csv", "c.tsv", "d.csv.gz", "e.csv.zip"]);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::LoadArgs;
 use super::plan::Plan;
 use super::remarks::Remarks;
-use super::sender::Kind;
+use crate::scan::Entities;
 
 /// Reads a file as one of relationships and as one of nodes. Returns the number of nodes that it would load.
 pub fn read_file(path: &Path) -> Option<usize> {
@@ -31,7 +31,7 @@ pub fn read_document(path: &Path) -> Option<usize> {
     };
     let plan = Plan::of_arguments(&arguments).ok()?;
     let mut count = 0;
-    for kind in [Kind::Nodes, Kind::Edges] {
+    for kind in [Entities::Nodes, Entities::Relationships] {
         let mut entities = plan.node_documents.first()?.open(kind, &Arc::default()).ok()?;
         while let Some((_, entity)) = entities.next(&mut Remarks::default()).ok()? {
             count += usize::from(entity.is_ok());

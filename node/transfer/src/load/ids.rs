@@ -69,24 +69,22 @@ impl Index {
 }
 
 impl Ids {
-    pub(super) fn new(index: Index, entities: Vec<u64>) -> Self {
-        Ids {
+    /// Takes the nodes of this load, and the `known` ones that were in the graph before it.
+    pub(super) fn new(index: Index, entities: Vec<u64>, known: &[Known]) -> Self {
+        let mut ids = Ids {
             index,
             entities,
             several: BTreeSet::new(),
-        }
-    }
-
-    /// Adds nodes that were in the graph before this load.
-    pub(super) fn add(&mut self, known: &[Known]) {
+        };
         for Known { space, id, entity } in known {
-            match self.index.insert(space, id) {
-                Some(ordinal) => settle(&mut self.entities, ordinal, &[*entity]),
+            match ids.index.insert(space, id) {
+                Some(ordinal) => settle(&mut ids.entities, ordinal, &[*entity]),
                 // An earlier run of this load has created it.
-                None if self.node(space, id, id) == Ok(NodeRef::id(*entity)) => {}
-                None => self.several.extend(self.index.get(space, id)),
+                None if ids.node(space, id, id) == Ok(NodeRef::id(*entity)) => {}
+                None => ids.several.extend(ids.index.get(space, id)),
             }
         }
+        ids
     }
 
     /// Returns the end of a relationship. An error shows the id as it is `written` in the file.
@@ -151,8 +149,8 @@ mod tests {
             id: id.into(),
             entity,
         };
-        let mut ids = Ids::default();
-        ids.add(&[known("7", 70), known("8", 80), known("7", 71), known("8", 80)]);
+        let nodes = [known("7", 70), known("8", 80), known("7", 71), known("8", 80)];
+        let ids = Ids::new(Index::default(), Vec::new(), &nodes);
         assert!(matches!(ids.node("s", "7", ""), Err(RowError::SeveralNodes { .. })));
         assert_eq!(ids.node("s", "8", ""), Ok(NodeRef::id(80)));
     }

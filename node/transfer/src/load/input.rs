@@ -31,36 +31,25 @@ impl Input {
     /// Looks at a file; `-` is the standard input. What comes out of a pipe is read to its end.
     pub(super) fn of(path: &Path) -> Result<Self, LoadError> {
         let path = resolved(path);
-        let failed = |source| LoadError::Open {
+        let mut input = Input {
             path: path.to_owned(),
-            source,
+            ..Input::default()
         };
         if !path.exists() && path.to_string_lossy().contains("://") {
-            return Err(failed(io::Error::other(
-                "only local files are read: download the file, or pipe it into the load",
-            )));
+            let problem = "only local files are read: download the file, or pipe it into the load";
+            return Err(input.unreadable(io::Error::other(problem)));
         }
-        let metadata = fs::metadata(path).map_err(failed)?;
+        let metadata = fs::metadata(path).map_err(|source| input.unreadable(source))?;
         if metadata.is_dir() {
-            return Err(failed(io::Error::new(
-                io::ErrorKind::IsADirectory,
-                "it is a directory without Parquet, CSV or JSON Lines files",
-            )));
+            let problem = "it is a directory without Parquet, CSV or JSON Lines files";
+            return Err(input.unreadable(io::Error::new(io::ErrorKind::IsADirectory, problem)));
         }
-        let (bytes, copy) = match metadata.is_file() {
-            true => (metadata.len(), None),
-            false => {
-                let (bytes, copy) = copy_of(path).map_err(failed)?;
-                (bytes, Some(Arc::new(copy)))
-            }
-        };
-        Ok(Input {
-            path: path.to_owned(),
-            bytes,
-            partitions: Vec::new(),
-            is_part: false,
-            copy,
-        })
+        input.bytes = metadata.len();
+        if !metadata.is_file() {
+            let (bytes, copy) = copy_of(path).map_err(|source| input.unreadable(source))?;
+            (input.bytes, input.copy) = (bytes, Some(Arc::new(copy)));
+        }
+        Ok(input)
     }
 
     /// Returns whether a path names this file.
@@ -88,10 +77,7 @@ impl Input {
     }
 
     pub(super) fn unreadable(&self, source: io::Error) -> LoadError {
-        LoadError::Open {
-            path: self.path.clone(),
-            source,
-        }
+        LoadError::open(&self.path, source)
     }
 
     pub(super) fn misunderstood(&self, problem: LayoutError) -> LoadError {

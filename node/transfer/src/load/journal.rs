@@ -231,11 +231,8 @@ impl Journal {
 
     /// Writes down which rows are in doubt, beside the progress.
     pub(super) fn list(&self, rows: &[Rows]) -> Result<PathBuf, JournalError> {
-        let lines: String = rows
-            .iter()
-            .flat_map(Rows::places)
-            .map(|place| format!("{place}\n"))
-            .collect();
+        let places = rows.iter().flat_map(|rows| &rows.places);
+        let lines: String = places.map(|place| format!("{place}\n")).collect();
         let path = self.list_path();
         std::fs::write(&path, lines).map_err(|source| FileError::write(&path, source))?;
         Ok(path)
@@ -249,9 +246,7 @@ impl Journal {
     }
 
     fn list_path(&self) -> PathBuf {
-        let mut path = self.path.clone().into_os_string();
-        path.push(".in-doubt");
-        path.into()
+        self.path.with_added_extension("in-doubt")
     }
 
     async fn blocking(

@@ -85,10 +85,7 @@ mod tests {
             let refused = check_node(&node).unwrap_err().to_string();
             assert!(refused.contains(told), "{refused}");
         }
-        let edge = CreateEdge {
-            r#type: String::new(),
-            ..CreateEdge::default()
-        };
-        assert!(check_edge(&edge).is_err());
+        let without_type = CreateEdge::default();
+        assert!(check_edge(&without_type).is_err());
     }
 }

@@ -85,6 +85,11 @@ fn pattern<R: FromStr<Err = regex::Error>>(text: &str) -> R {
     text.parse().expect("the pattern is valid")
 }
 
+/// Returns the first `N` bytes of the BLAKE3 hash. Progress files store these.
+fn short_hash<const N: usize>(bytes: &[u8]) -> [u8; N] {
+    *blake3::hash(bytes).as_bytes().first_chunk().expect("N is at most 32")
+}
+
 /// Load nodes and relationships from edge lists, from CSV, Parquet, JSON or GraphML files, or from APOC's exports
 #[derive(Clone, Debug, Default, Args)]
 #[command(after_help = "\
@@ -238,7 +243,8 @@ async fn load(
     };
     let loaded = tokio::select! {
         loaded = work => loaded,
-        () = interrupted_twice(&stop) => Err(LoadError::Interrupted),
+        // Where signals cannot be heard the load goes on to its end.
+        Ok(()) = interrupted_twice(&stop) => Err(LoadError::Interrupted),
     };
     let Pipeline { summary, .. } = pipeline;
     if args.dry_run {
@@ -285,16 +291,11 @@ async fn open_journal(
 }
 
 /// The first time what is under way is waited for, so that less is in doubt afterwards.
-async fn interrupted_twice(stop: &CancellationToken) {
-    // Where signals cannot be heard the load goes on to its end.
-    if tokio::signal::ctrl_c().await.is_err() {
-        return std::future::pending().await;
-    }
+async fn interrupted_twice(stop: &CancellationToken) -> std::io::Result<()> {
+    tokio::signal::ctrl_c().await?;
     eprintln!("kotoba: waiting for the running transactions; press ctrl-c again to stop at once");
     stop.cancel();
-    if tokio::signal::ctrl_c().await.is_err() {
-        std::future::pending().await
-    }
+    tokio::signal::ctrl_c().await
 }
 
 impl LoadArgs {

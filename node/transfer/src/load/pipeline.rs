@@ -23,7 +23,7 @@ use super::plan::Plan;
 use super::progress::Progress;
 use super::reader::{BadRows, Item, Phase};
 use super::remarks::Remarks;
-use super::sender::{Kind, Outcome, Sender};
+use super::sender::{Outcome, Sender};
 use super::sink::{Answer, Sink};
 use super::summary::Summary;
 use crate::scan::Entities;
@@ -54,7 +54,7 @@ pub(super) struct Pipeline<S> {
 
 /// What the batches of one phase have come to.
 struct Tally {
-    kind: Kind,
+    kind: Entities,
     /// Ids of nodes, by ordinal.
     entities: Vec<u64>,
     sequences: CreatedSequences,
@@ -101,17 +101,18 @@ impl<S: Sink> Pipeline<S> {
         let partitions = self.sender.sink.partitions().await.map_err(LoadError::Cluster)?;
         let node_bytes = plan.node_bytes();
         let own_plan = plan.clone();
-        let (index, entities) = self.phase(Kind::Nodes, 0, move |phase| phase.nodes(&own_plan)).await?;
-        let mut ids = Ids::new(index, entities);
-        ids.add(&self.existing);
+        let (index, entities) = self
+            .phase(Entities::Nodes, 0, move |phase| phase.nodes(&own_plan))
+            .await?;
+        let ids = Ids::new(index, entities, &self.existing);
         let read = move |phase: &mut Phase| phase.edges(&plan, &ids, partitions);
-        self.phase(Kind::Edges, node_bytes, read).await.map(drop)
+        self.phase(Entities::Relationships, node_bytes, read).await.map(drop)
     }
 
     /// Sends what `read` reads; gives back its result and the new ids by ordinal.
     async fn phase<T: Send + 'static>(
         &mut self,
-        kind: Kind,
+        kind: Entities,
         position: u64,
         read: impl FnOnce(&mut Phase) -> Result<T, LoadError> + Send + 'static,
     ) -> Result<(T, Vec<u64>), LoadError> {
@@ -223,7 +224,7 @@ impl<S: Sink> Pipeline<S> {
             return Ok(());
         }
         Err(LoadError::InDoubt {
-            count: open.iter().map(Rows::count).sum(),
+            count: open.iter().map(|rows| rows.places.len()).sum(),
             places: match &self.sender.journal {
                 Some(journal) => format!("listed in {}, one FILE:LINE a line", journal.list(&open)?.display()),
                 None => open.iter().map(Rows::to_string).collect::<Vec<_>>().join(", "),
@@ -247,15 +248,12 @@ impl Tally {
             Outcome::InDoubt(doubt) => return self.in_doubt.push(doubt),
             Outcome::Created(batch, created) => (batch, created),
             Outcome::CreatedEarlier(batch, created) => {
-                summary.earlier += batch.rows.count() as u64;
+                summary.earlier += batch.rows.places.len() as u64;
                 (batch, created)
             }
         };
         self.sequences.add(&created.sequences);
         settle(&mut self.entities, batch.first, &created.ids);
-        match self.kind {
-            Kind::Nodes => summary.add_counts(Entities::Nodes, &batch.counts),
-            Kind::Edges => summary.add_counts(Entities::Relationships, &batch.counts),
-        }
+        summary.add_counts(self.kind, &batch.counts);
     }
 }

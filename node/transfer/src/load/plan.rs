@@ -243,10 +243,7 @@ impl Plan {
 
     /// The files that a mapping names, from `dir` on. What the user typed wins over what the mapping says.
     pub(super) fn of_mapping(mapping: &Path, dir: Option<&Path>, dialect: &Dialect) -> Result<Self, LoadError> {
-        let text = kotoba_import::text_file::read(mapping).map_err(|source| LoadError::Open {
-            path: mapping.to_owned(),
-            source,
-        })?;
+        let text = kotoba_import::text_file::read(mapping).map_err(|source| LoadError::open(mapping, source))?;
         let described: Mapping = toml::from_str(&text).map_err(|source| LoadError::Mapping {
             path: mapping.to_owned(),
             source: Box::new(source),

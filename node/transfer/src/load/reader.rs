@@ -25,9 +25,9 @@ use super::missing_nodes::MissingNodes;
 use super::plan::{Plan, Source};
 use super::remarks::Remarks;
 use super::rows::{FileRows, ReadRow};
-use super::sender::Kind;
 use super::sort::BucketSort;
 use super::table::Table;
+use crate::scan::Entities;
 use kotoba_import::rows::Next;
 
 /// Relationships beyond this are sorted in a temporary file.
@@ -107,7 +107,7 @@ impl Phase {
                 Entity::Node { id, node: operation } => node(operation, "", Some(&id), &mut index),
                 Entity::Edge { .. } => unreachable!("only nodes were asked for"),
             };
-            self.document(document, Kind::Nodes, parse, take)?;
+            self.document(document, Entities::Nodes, parse, take)?;
             self.flush()?;
         }
         for source in &plan.missing_nodes.sources {
@@ -207,7 +207,7 @@ impl Phase {
                 }
                 Entity::Node { .. } => unreachable!("only relationships were asked for"),
             };
-            self.document(document, Kind::Edges, parse, |phase, parsed, place| {
+            self.document(document, Entities::Relationships, parse, |phase, parsed, place| {
                 take(phase, parsed, place, files.len())
             })?;
             files.push(document.name());
@@ -280,7 +280,7 @@ impl Phase {
     fn document<T>(
         &mut self,
         document: &Document,
-        kind: Kind,
+        kind: Entities,
         mut parse: impl FnMut(Entity) -> Result<T, RowError>,
         mut take: impl FnMut(&mut Self, T, Place) -> Result<(), LoadError>,
     ) -> Result<(), LoadError> {

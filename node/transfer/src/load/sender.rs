@@ -11,6 +11,7 @@ use super::doubt::InDoubt;
 use super::error::LoadError;
 use super::journal::{Created, Journal};
 use super::sink::{Answer, Sink};
+use crate::scan::Entities;
 use kotoba_terminal::pace::{ASK_AGAIN_AFTER, Pace};
 
 pub(super) struct Sender<S> {
@@ -22,13 +23,6 @@ pub(super) struct Sender<S> {
     pub journal: Option<Arc<Journal>>,
 }
 
-/// What the batches of a phase create.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Kind {
-    Nodes,
-    Edges,
-}
-
 /// What became of a batch that did not fail.
 pub(super) enum Outcome {
     Created(Batch, Created),
@@ -38,7 +32,7 @@ pub(super) enum Outcome {
 }
 
 impl<S: Sink> Sender<S> {
-    pub(super) async fn create(&self, kind: Kind, number: u64, batch: Batch) -> Result<Outcome, LoadError> {
+    pub(super) async fn create(&self, kind: Entities, number: u64, batch: Batch) -> Result<Outcome, LoadError> {
         let Some(journal) = &self.journal else {
             return self.send(kind, number, None, batch).await;
         };
@@ -55,7 +49,7 @@ impl<S: Sink> Sender<S> {
     /// `sent_after` is none for a batch that no earlier attempt has created.
     pub(super) async fn send(
         &self,
-        kind: Kind,
+        kind: Entities,
         number: u64,
         sent_after: Option<u64>,
         batch: Batch,
@@ -105,7 +99,7 @@ impl<S: Sink> Sender<S> {
     /// Notes that a batch was created.
     pub(super) async fn note(
         &self,
-        kind: Kind,
+        kind: Entities,
         number: u64,
         batch: &Batch,
         answer: Answer,
@@ -115,8 +109,8 @@ impl<S: Sink> Sender<S> {
             content: batch.content(),
             sequences: first..first + answer.ids.len() as u64,
             ids: match kind {
-                Kind::Nodes => answer.ids,
-                Kind::Edges => Vec::new(),
+                Entities::Nodes => answer.ids,
+                Entities::Relationships => Vec::new(),
             },
         };
         if let Some(journal) = &self.journal {

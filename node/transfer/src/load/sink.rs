@@ -1,6 +1,5 @@
 //! Where batches go: into a cluster, or nowhere when a load is only checked.
 
-use std::future::Future;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use kotoba_proto::v1::Operation;
@@ -19,14 +18,13 @@ pub(super) struct Answer {
 
 pub(super) trait Sink {
     /// Creates all of a batch or nothing. Where nothing was applied it asks again by itself.
-    fn send(
-        &self,
-        number: RequestNumber,
-        operations: Vec<Operation>,
-    ) -> impl Future<Output = Result<Answer, ClusterError>>;
+    async fn send(&self, number: RequestNumber, operations: Vec<Operation>) -> Result<Answer, ClusterError>;
 
-    /// Over how many partitions the graph is spread; none where there is no graph.
-    fn partitions(&self) -> impl Future<Output = Result<Option<u32>, ClusterError>>;
+    /// Over how many partitions the graph is spread; none where the order of the rows does not matter, as in a dry run, or in
+    /// a first load, which sorts its pairs later.
+    async fn partitions(&self) -> Result<Option<u32>, ClusterError> {
+        Ok(None)
+    }
 
     /// Whether batches were created, by their rows; one verdict for each.
     async fn look_for(&self, batches: &[InDoubt], _: &CreatedSequences) -> Result<Vec<Verdict>, ClusterError> {
@@ -66,9 +64,5 @@ impl Sink for DryRun {
             ids: (first..first + count).collect(),
             bookmark: 0,
         })
-    }
-
-    async fn partitions(&self) -> Result<Option<u32>, ClusterError> {
-        Ok(None)
     }
 }

@@ -6,6 +6,7 @@ use std::fs::File;
 use std::io::{self, Write};
 use std::os::unix::fs::FileExt;
 
+#[derive(Default)]
 pub(super) struct BucketSort {
     buckets: BTreeMap<u32, Bucket>,
     max_buffered_bytes: usize,
@@ -25,11 +26,8 @@ struct Bucket {
 impl BucketSort {
     pub(super) fn new(max_buffered_bytes: usize) -> Self {
         BucketSort {
-            buckets: BTreeMap::new(),
             max_buffered_bytes,
-            buffered_bytes: 0,
-            file: None,
-            file_bytes: 0,
+            ..BucketSort::default()
         }
     }
 
@@ -63,29 +61,19 @@ impl BucketSort {
 
     /// All records by ascending bucket, in chunks of whole records.
     pub(super) fn chunks(&self) -> impl Iterator<Item = io::Result<Vec<u8>>> {
-        self.buckets.values().flat_map(|bucket| {
-            let spilled = bucket
-                .spilled
-                .iter()
-                .map(|(offset, length)| self.read(*offset, *length));
-            spilled.chain([Ok(bucket.buffered.clone())])
-        })
+        let chunks_of = move |bucket: u32| (0..).map_while(move |position| self.chunk(bucket, position));
+        self.buckets.keys().copied().flat_map(chunks_of)
     }
 
     /// Returns one of the chunks of a bucket, or none after its last one.
     pub(super) fn chunk(&self, bucket: u32, position: usize) -> Option<io::Result<Vec<u8>>> {
         let bucket = self.buckets.get(&bucket)?;
-        match bucket.spilled.get(position) {
-            Some((offset, length)) => Some(self.read(*offset, *length)),
-            None => (position == bucket.spilled.len()).then(|| Ok(bucket.buffered.clone())),
-        }
-    }
-
-    fn read(&self, offset: u64, length: usize) -> io::Result<Vec<u8>> {
+        let Some(&(offset, length)) = bucket.spilled.get(position) else {
+            return (position == bucket.spilled.len()).then(|| Ok(bucket.buffered.clone()));
+        };
         let file = self.file.as_ref().expect("a spill creates the file");
         let mut chunk = vec![0; length];
-        file.read_exact_at(&mut chunk, offset)?;
-        Ok(chunk)
+        Some(file.read_exact_at(&mut chunk, offset).map(|()| chunk))
     }
 }
 

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::io::{self, BufRead};
 
-use kotoba_proto::v1::value::Kind as ValueKind;
+use kotoba_proto::v1::value::Kind;
 use kotoba_proto::v1::{CreateNode, Point, Value};
 use kotoba_proto::value::{Properties, from_json};
 use serde::Deserialize;
@@ -18,7 +18,7 @@ use super::{Entity, Found, Reader};
 use crate::load::error::RowError;
 use crate::load::field::warning::{LARGE_INTEGER, has_large_integer};
 use crate::load::remarks::Remarks;
-use crate::load::sender::Kind;
+use crate::scan::Entities;
 
 /// APOC puts at most a map and another map or a list around an entity.
 const MAX_OUTER_DEPTH: usize = 2;
@@ -73,11 +73,11 @@ impl From<Id> for String {
 
 pub(super) struct Objects {
     values: JsonValues,
-    kind: Kind,
+    kind: Entities,
 }
 
 impl Objects {
-    pub(super) fn new(mut text: Lines, kind: Kind) -> io::Result<Self> {
+    pub(super) fn new(mut text: Lines, kind: Entities) -> io::Result<Self> {
         let depth = outer_depth(text.fill_buf()?);
         let values = JsonValues::new(text, depth, &[]);
         Ok(Objects { values, kind })
@@ -112,7 +112,10 @@ impl Reader for Objects {
             let Some(line) = self.values.next()? else {
                 return Ok(None);
             };
-            let (object, wants_nodes) = (serde_json::from_slice(&self.values.object), self.kind == Kind::Nodes);
+            let (object, wants_nodes) = (
+                serde_json::from_slice(&self.values.object),
+                self.kind == Entities::Nodes,
+            );
             let entity = match object {
                 Ok(Object::Node { id, labels, contents }) if wants_nodes => {
                     let properties = self.properties(contents, remarks);
@@ -169,5 +172,5 @@ fn point(json: &Json) -> Option<Value> {
     let has_other_keys = json.as_object()?.iter().any(is_other) || !(json[z].is_null() || json[z].is_number());
     let (x, y, z) = (json[x].as_f64()?, json[y].as_f64()?, json[z].as_f64());
     let is_spatial = matches!(srid, 9157 | 4979);
-    (!has_other_keys && z.is_some() == is_spatial).then(|| ValueKind::Point(Point { srid, x, y, z }).into())
+    (!has_other_keys && z.is_some() == is_spatial).then(|| Kind::Point(Point { srid, x, y, z }).into())
 }

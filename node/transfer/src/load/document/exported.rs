@@ -13,7 +13,7 @@ use super::{Entity, Found, Reader};
 use crate::load::edge_list::lines::read_line;
 use crate::load::error::RowError;
 use crate::load::remarks::Remarks;
-use crate::load::sender::Kind;
+use crate::scan::Entities;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -31,12 +31,12 @@ struct Line {
 
 pub(super) struct ExportedLines {
     text: Lines,
-    kind: Kind,
+    kind: Entities,
     line: Vec<u8>,
 }
 
 impl ExportedLines {
-    pub(super) fn new(text: Lines, kind: Kind) -> Self {
+    pub(super) fn new(text: Lines, kind: Entities) -> Self {
         let line = Vec::new();
         ExportedLines { text, kind, line }
     }
@@ -59,7 +59,7 @@ impl Reader for ExportedLines {
                 ))
             });
             // A bad line is reported once, with the nodes.
-            if matches!(entity, Ok(Entity::Edge { .. })) == matches!(self.kind, Kind::Edges) {
+            if matches!(entity, Ok(Entity::Edge { .. })) == (self.kind == Entities::Relationships) {
                 return Ok(Some((number, entity)));
             }
         }

@@ -21,7 +21,7 @@ use kotoba_proto::value::Properties;
 use super::error::{LoadError, RowError};
 use super::input::Input;
 use super::remarks::Remarks;
-use super::sender::Kind;
+use crate::scan::Entities;
 
 #[derive(Clone, Debug)]
 pub(super) struct Document {
@@ -70,7 +70,7 @@ impl Document {
     }
 
     /// Gives only the entities of one kind. `count` grows by the bytes that are read.
-    pub(super) fn open(&self, kind: Kind, count: &Arc<AtomicU64>) -> Result<Box<dyn Reader>, LoadError> {
+    pub(super) fn open(&self, kind: Entities, count: &Arc<AtomicU64>) -> Result<Box<dyn Reader>, LoadError> {
         let unreadable = |error| self.input.unreadable(error);
         let text = || lines::Lines::new(self.input.text(self.encoding, count)?).map_err(unreadable);
         Ok(match &self.syntax {

@@ -115,11 +115,6 @@ impl Sink for Mutex<Pairs> {
             bookmark: 0,
         })
     }
-
-    /// The pairs are sorted later, so the order of the rows does not matter.
-    async fn partitions(&self) -> Result<Option<u32>, ClusterError> {
-        Ok(None)
-    }
 }
 
 #[cfg(test)]

@@ -11,6 +11,8 @@ use std::path::{Path, PathBuf};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::load::short_hash;
+
 /// What the file begins with; the digit is the format's version.
 const MAGIC: &[u8; 9] = b"KTB-LOAD2";
 const CHECK_BYTES: usize = 8;
@@ -96,7 +98,7 @@ impl<R: Serialize + DeserializeOwned> RecordFile<R> {
             postcard::to_extend(record, head).expect("memory takes every byte, and every field has a postcard form");
         let body = bytes.len() - HEAD_BYTES;
         let length = u32::try_from(body).expect("a record is far below 4 GiB");
-        let check = check_of(&bytes[HEAD_BYTES..]);
+        let check = short_hash::<CHECK_BYTES>(&bytes[HEAD_BYTES..]);
         bytes[..4].copy_from_slice(&length.to_le_bytes());
         bytes[4..HEAD_BYTES].copy_from_slice(&check);
         self.written(|file| file.write_all(&bytes))
@@ -121,12 +123,6 @@ impl<R: Serialize + DeserializeOwned> RecordFile<R> {
     fn written(&mut self, write: impl FnOnce(&mut File) -> io::Result<()>) -> Result<(), FileError> {
         write(&mut self.file).map_err(|source| FileError::write(&self.path, source))
     }
-}
-
-fn check_of(body: &[u8]) -> [u8; CHECK_BYTES] {
-    let mut check = [0; CHECK_BYTES];
-    check.copy_from_slice(&blake3::hash(body).as_bytes()[..CHECK_BYTES]);
-    check
 }
 
 /// All whole records, and where the last of them ends; 0 for a file that was not begun.
@@ -175,7 +171,7 @@ fn read_one(reader: &mut impl Read, left: u64) -> io::Result<Option<Vec<u8>>> {
     }
     let mut body = vec![0; length];
     reader.read_exact(&mut body)?;
-    Ok((check_of(&body) == check).then_some(body))
+    Ok((short_hash::<CHECK_BYTES>(&body) == check).then_some(body))
 }
 
 /// Whether what begins here is no more than one record, cut off by a power failure or lost in the zeros that it leaves.

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::load::document::{Document, Syntax};
 use crate::load::plan::{Plan, Source};
+use crate::load::short_hash;
 
 /// The version of the way from files to batches. It changes if a file gives other rows, or rows give other batches.
 const BATCHING: u32 = 4;
@@ -84,7 +85,7 @@ fn input<L: fmt::Debug>(source: &Source<L>) -> Input {
     ) + if table.flattens { " flattened" } else { "" };
     Input {
         path: table.input.path.display().to_string(),
-        meaning: hash(&described),
+        meaning: short_hash(described.as_bytes()),
     }
 }
 
@@ -92,16 +93,10 @@ fn document_input(document: &Document) -> Input {
     Input {
         path: document.name().to_string(),
         meaning: match &document.syntax {
-            Syntax::GraphMl(options) => hash(&format!("{options:?}")),
+            Syntax::GraphMl(options) => short_hash(format!("{options:?}").as_bytes()),
             Syntax::ApocJson | Syntax::Exported | Syntax::Spool => [0; 16],
         },
     }
-}
-
-fn hash(described: &str) -> [u8; 16] {
-    let mut meaning = [0; 16];
-    meaning.copy_from_slice(&blake3::hash(described.as_bytes()).as_bytes()[..16]);
-    meaning
 }
 
 #[cfg(test)]

@@ -1,13 +1,9 @@
 use super::*;
 
-fn inputs() -> Inputs {
-    Inputs::of(&crate::load::Plan::default(), 500)
-}
-
 fn terms(now: u64) -> Terms<'static> {
     Terms {
         cluster_id: "c",
-        inputs: inputs(),
+        inputs: Inputs::of(&crate::load::Plan::default(), 500),
         now,
     }
 }

@@ -9,7 +9,6 @@ use parquet::column::reader::{ColumnReader, ColumnReaderImpl, get_column_reader}
 use parquet::data_type::DataType;
 use parquet::errors::Result;
 use parquet::file::reader::RowGroupReader;
-use parquet::schema::types::ColumnDescPtr;
 
 use super::scalar::Meaning;
 use super::{Cell, refusal};
@@ -20,12 +19,13 @@ const MAX_BATCH_VALUES: u64 = 1 << 26;
 pub(super) struct Leaf {
     reader: ColumnReader,
     meaning: Meaning,
+    max_definition: i16,
     batch_values: Arc<AtomicU64>,
     batch: Batch,
 }
 
+#[derive(Default)]
 struct Batch {
-    column: ColumnDescPtr,
     definitions: Vec<i16>,
     repetitions: Vec<i16>,
     /// Only an entry that is wholly defined has a cell.
@@ -49,17 +49,11 @@ impl Leaf {
             values: batch_values.clone(),
         };
         Ok(Leaf {
-            reader: get_column_reader(column.clone(), Box::new(pages)),
+            max_definition: column.max_def_level(),
+            reader: get_column_reader(column, Box::new(pages)),
             meaning,
             batch_values,
-            batch: Batch {
-                column,
-                definitions: Vec::new(),
-                repetitions: Vec::new(),
-                cells: VecDeque::new(),
-                entries: 0,
-                position: 0,
-            },
+            batch: Batch::default(),
         })
     }
 
@@ -96,7 +90,7 @@ impl Leaf {
     pub(super) fn take(&mut self) -> Result<Option<Cell>> {
         let levels = self.peek().ok_or_else(|| refusal("a column has too few values"))?;
         self.batch.position += 1;
-        let has_value = levels.definition == self.batch.column.max_def_level();
+        let has_value = levels.definition == self.max_definition;
         Ok(has_value.then(|| self.batch.cells.pop_front()).flatten())
     }
 }

@@ -123,22 +123,8 @@ impl Meaning {
                 Err("the value is infinity, which no date or time of the graph can be".to_owned())
             }
             Meaning::Finite { inner, .. } => inner.of_int64(number),
-            Meaning::Duration { unit } => {
-                let (seconds, nanoseconds) = in_seconds(nanoseconds(unit));
-                let duration = Duration {
-                    seconds,
-                    nanoseconds: nanoseconds.cast_signed(),
-                    ..Duration::default()
-                };
-                Ok(Kind::Duration(duration).into())
-            }
-            Meaning::Months => {
-                let duration = Duration {
-                    months: number,
-                    ..Duration::default()
-                };
-                Ok(Kind::Duration(duration).into())
-            }
+            Meaning::Duration { unit } => Ok(duration(0, 0, nanoseconds(unit))),
+            Meaning::Months => Ok(duration(number, 0, 0)),
             _ => Ok(number.into()),
         }
     }
@@ -232,11 +218,17 @@ fn timestamp(since_1970: i128, zone: Option<&Zone>) -> Cell {
 fn interval(bytes: &[u8]) -> Option<Value> {
     let parts: [[u8; 4]; 3] = bytes.as_chunks().0.try_into().ok()?;
     let [months, days, milliseconds] = parts.map(u32::from_le_bytes);
+    let nanoseconds = i128::from(milliseconds) * MILLISECOND;
+    Some(duration(months.into(), days.into(), nanoseconds))
+}
+
+fn duration(months: i64, days: i64, nanoseconds: i128) -> Value {
+    let (seconds, nanoseconds) = in_seconds(nanoseconds);
     let duration = Duration {
-        months: months.into(),
-        days: days.into(),
-        seconds: (milliseconds / 1_000).into(),
-        nanoseconds: (milliseconds % 1_000 * 1_000_000).cast_signed(),
+        months,
+        days,
+        seconds,
+        nanoseconds: nanoseconds.cast_signed(),
     };
-    Some(Kind::Duration(duration).into())
+    Kind::Duration(duration).into()
 }

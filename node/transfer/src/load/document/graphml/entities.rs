@@ -15,7 +15,7 @@ use crate::load::remarks::Remarks;
 /// APOC's import gives this type to an edge without one, too.
 const DEFAULT_TYPE: &str = "RELATED";
 
-pub(super) struct Entities<'a> {
+pub(super) struct Converter<'a> {
     pub keys: &'a Keys,
     pub options: &'a Options,
     /// True if the file was exported from Neo4j, whose ids mean nothing outside of it.
@@ -23,7 +23,7 @@ pub(super) struct Entities<'a> {
     pub remarks: &'a mut Remarks,
 }
 
-impl Entities<'_> {
+impl Converter<'_> {
     pub(super) fn node(&mut self, mut element: Element) -> Result<Entity, String> {
         let id = element.attributes.remove("id").ok_or("the node has no id")?;
         let mut labels = self.options.labels.clone();

@@ -9,7 +9,7 @@ use serde_json::Value as Json;
 
 use super::Element;
 use crate::load::document::apoc_json;
-use crate::load::sender::Kind;
+use crate::scan::Entities;
 
 const MAX_KEYS: usize = 65_536;
 
@@ -33,12 +33,12 @@ pub(super) struct Keys {
 }
 
 impl Keys {
-    pub(super) fn declare(&mut self, mut element: Element, kind: Kind) -> Result<(), String> {
+    pub(super) fn declare(&mut self, mut element: Element, kind: Entities) -> Result<(), String> {
         let mut attribute = |name: &str| element.attributes.remove(name);
         let domain = attribute("for").unwrap_or_else(|| "all".to_owned());
         let is_own = matches!(
             (domain.as_str(), kind),
-            ("all", _) | ("node", Kind::Nodes) | ("edge", Kind::Edges)
+            ("all", _) | ("node", Entities::Nodes) | ("edge", Entities::Relationships)
         );
         let Some(id) = attribute("id") else {
             return if is_own {

@@ -14,13 +14,13 @@ use quick_xml::XmlVersion;
 use quick_xml::escape::resolve_xml_entity;
 use quick_xml::events::{BytesRef, BytesStart, Event};
 
-use self::entities::Entities;
+use self::entities::Converter;
 use self::keys::Keys;
 use super::lines::{Lines, MAX_ENTITY_TEXT_BYTES};
 use super::{Found, Reader, invalid};
 use crate::load::error::{RowError, excerpt};
 use crate::load::remarks::Remarks;
-use crate::load::sender::Kind;
+use crate::scan::Entities;
 
 const MAX_DEPTH: usize = 64;
 /// The elements that hold the texts of a drawing in yEd and in yEd Live.
@@ -65,14 +65,12 @@ impl FromStr for IdProperty {
     }
 }
 
-type Attributes = BTreeMap<String, String>;
-
 /// An element, as far as it has been read.
 #[derive(Default)]
 struct Element {
     name: Vec<u8>,
     line: u64,
-    attributes: Attributes,
+    attributes: BTreeMap<String, String>,
     /// The text before its first child.
     text: String,
     has_children: bool,
@@ -104,7 +102,7 @@ impl Element {
 
 pub(super) struct Elements {
     xml: quick_xml::Reader<Lines>,
-    kind: Kind,
+    kind: Entities,
     options: Options,
     keys: Keys,
     /// The elements whose ends have not come yet.
@@ -115,7 +113,7 @@ pub(super) struct Elements {
 }
 
 impl Elements {
-    pub(super) fn new(text: Lines, kind: Kind, options: Options) -> Self {
+    pub(super) fn new(text: Lines, kind: Entities, options: Options) -> Self {
         let mut xml = quick_xml::Reader::from_reader(text);
         xml.config_mut().expand_empty_elements = true;
         Elements {
@@ -155,7 +153,7 @@ impl Elements {
         if self.open.len() == MAX_DEPTH {
             return Err(format!("elements nest deeper than {MAX_DEPTH} levels"));
         }
-        let mut attributes = Attributes::new();
+        let mut attributes = BTreeMap::new();
         for attribute in start.attributes() {
             let attribute = attribute.map_err(text_of)?;
             let value = attribute.normalized_value(XmlVersion::Implicit1_0).map_err(text_of)?;
@@ -208,7 +206,7 @@ impl Elements {
         let Some(parent) = self.open.last_mut() else {
             return Ok(None);
         };
-        let mut entities = Entities {
+        let mut converter = Converter {
             keys: &self.keys,
             options: &self.options,
             is_of_neo4j: self.is_of_neo4j == Some(true),
@@ -223,9 +221,9 @@ impl Elements {
             }
             // Older exporters for Neo4j put the keys inside the graph.
             (b"graphml" | b"graph", b"key", _) => return self.keys.declare(element, self.kind).map(|()| None),
-            (b"graph", b"node", Kind::Nodes) => Some((element.line, entities.node(element))),
-            (b"graph", b"edge", Kind::Edges) => Some((element.line, entities.edge(element))),
-            (b"graph", b"hyperedge", Kind::Edges) => {
+            (b"graph", b"node", Entities::Nodes) => Some((element.line, converter.node(element))),
+            (b"graph", b"edge", Entities::Relationships) => Some((element.line, converter.edge(element))),
+            (b"graph", b"hyperedge", Entities::Relationships) => {
                 let problem = "a hyperedge cannot be loaded, because a relationship has two ends";
                 Some((element.line, Err(problem.to_owned())))
             }
@@ -251,7 +249,7 @@ impl Elements {
     /// Warns of an element that the graph has no place for.
     fn remark_on(&mut self, element: &Element, remarks: &mut Remarks) {
         // The file is read once for each kind, and one warning is enough.
-        let Some(parent) = self.open.last().filter(|_| self.kind == Kind::Nodes) else {
+        let Some(parent) = self.open.last().filter(|_| self.kind == Entities::Nodes) else {
             return;
         };
         let name = self.keys.name(element.attribute("key"));

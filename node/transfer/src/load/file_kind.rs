@@ -45,6 +45,8 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
         LazyLock::new(|| pattern(r#"^\{"cid":"\w+","id":\d+,("labels":\[.*\],)?"properties":\{"#));
     static JSON_LINE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\s*\{(?-u:[^\n])*(\}\s*\n|$)"));
     static NODE_LINK: LazyLock<Regex> = LazyLock::new(|| pattern(r#""(nodes|links|edges)"\s*:\s*\[\s*\{"#));
+    static PLAIN_NODES: LazyLock<Regex> =
+        LazyLock::new(|| pattern(r#"^\s*\{\s*"nodes"\s*:\s*\[\s*[-\d"][^\]]*\]\s*,\s*"(links|edges)"\s*:\s*\["#));
     static NETWORKX: LazyLock<Regex> = LazyLock::new(|| pattern(r#"^\s*\{\s*"directed"\s*:\s*\w+,\s*"multigraph""#));
     static SECOND_LINE: LazyLock<Regex> = LazyLock::new(|| pattern(r"\}\s*[\r\n]\s*\{"));
     static OTHER_ARRAY: LazyLock<Regex> = LazyLock::new(|| pattern(r#"^\s*\[\s*(\[\s*[-\d"]|\]\s*$)"#));
@@ -104,6 +106,11 @@ pub(super) fn recognise(input: &Input, encoding: Option<&'static Encoding>) -> R
         Ok(FileKind::Json(RecordSyntax::JsonArray))
     } else if JSON.is_match(&text) && NODE_LINK.is_match(&text) && has_one_object {
         Ok(FileKind::NodeLink)
+    } else if PLAIN_NODES.is_match(&text) && has_one_object {
+        refuse(LayoutError::Unsupported(
+            "node-link JSON whose nodes are plain values instead of objects",
+            r#"nodes such as {"id": "a"}, and links such as {"source": "a", "target": "b"}"#,
+        ))
     } else if JSON.is_match(&text) && JSON_LINE.is_match(&text) {
         Ok(FileKind::Json(RecordSyntax::JsonLines))
     } else if GML.is_match(&text) {

@@ -145,6 +145,15 @@ fn refuse_other_meanings(outline: &Outline, rows: &[Header]) -> Result<(), Layou
             format!("line {number} looks like a header of DIMACS or pandas"),
             format!("the ends follow the first column, add --skip-lines {number} --start-column 2 --end-column 3"),
         )
+    } else if let [header, second, ..] = rows
+        && let ["", start, end, ..] = Vec::from_iter(header)[..]
+        && second.get(0) == Some("0")
+        && [start, end].iter().all(|name| !name.is_empty() && !are_numbers(name))
+    {
+        (
+            "the first row looks like a header of pandas, whose unnamed first column numbers the rows".to_owned(),
+            format!("it is one, add --start-column '{start}' --end-column '{end}'"),
+        )
     } else if ends::are_triples(rows) {
         (
             "the second column has a few words that the first and the third lack".to_owned(),

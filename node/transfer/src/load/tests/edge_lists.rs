@@ -165,6 +165,10 @@ fn a_line_with_two_meanings_is_refused_with_the_option_for_each() {
         ("1 isa 2\n3 isa 4\n", ["--type-column 2", "--end-column 2"]),
         ("hero1,hero2\na,b\n", ["--end-column 'hero2'", "--end-column 2"]),
         (",0,1\n0,5,6\n", ["--skip-lines 1 --start-column 2", "--end-column 2"]),
+        (
+            ",a,b\n0,x,y\n1,y,z\n",
+            ["pandas", "--start-column 'a' --end-column 'b'"],
+        ),
         ("c x\np edge 2 1\ne 1 2\n", ["--skip-lines 2", "--end-column 2"]),
         (",a,b\na,0,1\nb,1,0\n", ["adjacency matrix", "an edge list"]),
         ("(1, 2)\n", ["without brackets", "--delimiter"]),
@@ -189,6 +193,8 @@ fn a_line_with_two_meanings_is_refused_with_the_option_for_each() {
         let graph = edge_list(content, options).unwrap().graph;
         assert_eq!(graph, ["Node id=1", "Node id=2", "-RELATED-> weight=0.5"]);
     }
+    let named = edge_list(",a,b\n0,x,y\n1,y,z\n", "--start-column a --end-column b");
+    assert_eq!(named.unwrap().ends, ["x>y", "y>z"]);
     let titled = plan_in(files(&[("f", "Roads,,\n1,2,3\n")]).path(), "--edge-list @f").unwrap();
     assert!(titled.notes[0].contains("if it is a title, add --skip-lines 1"));
 }

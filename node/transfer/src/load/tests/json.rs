@@ -74,6 +74,7 @@ fn other_json_is_refused() {
         (r#"[{"id":1,"w":NaN}]"#, "allow_nan=False"),
         (r#"[{"id":1},"x"]"#, other_value),
         (r#"{"nodes":["a"],"links":[{"source":0,"target":0}]}"#, other_value),
+        (r#"{"nodes":["a","b"],"links":[["a","b"]]}"#, "nodes are plain values"),
         (r#"[{"id":1},{"id":2}"#, "not complete"),
         (r#"[{"id":1},{"id":1}]"#, "f:2: id \"1\" occurs twice"),
     ] {

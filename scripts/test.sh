@@ -37,9 +37,13 @@ case ${1:-} in
     # These clusters mostly wait.
     parallel_tests=3
     phase tests run_suites "$of_integration"
-    phase examples in_profile test-all --quiet --doc
-    phase console scripts/console.sh test
-    phase packages node/packages/tests/run.sh "$KOTOBA_BINARY"
+    # The tests of the console run one at a time and often wait, so the other two phases run beside them.
+    phase console scripts/console.sh test &
+    console=$!
+    code=0
+    phase examples in_profile test-all --quiet --doc || code=$?
+    phase packages node/packages/tests/run.sh "$KOTOBA_BINARY" || code=$?
+    wait "$console" && exit "$code"
     ;;
   e2e)
     phase binaries scripts/build.sh kotoba kotoba-operator kubectl-kotoba kind-test

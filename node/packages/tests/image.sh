@@ -135,7 +135,8 @@ done
 expect_answer Ada first-password "LOAD CSV FROM 'file:///people.csv' AS row CREATE (p:Person {name: row[0]}) RETURN p.name"
 expect_answer refused '' 'RETURN 1'
 ctr task exec --exec-id health "$name" sh -c 'wget -q --spider http://localhost:7474 || exit 1'
-shell() { ctr task exec --exec-id "shell-$RANDOM" "$name" cypher-shell -u neo4j "$@" </dev/null; }
+# ctr can fail to pass on the end of an empty input, so the container opens its own.
+shell() { ctr task exec --exec-id "shell-$RANDOM" "$name" sh -c 'exec cypher-shell -u neo4j "$@" </dev/null' sh "$@"; }
 [[ $(shell -p first-password -a bolt://localhost:7687 'MATCH (p) RETURN p.name AS name, 1 AS one;') == $'name, one\n"Ada", 1' ]] ||
   die "cypher-shell has given another answer"
 shell -p first-password

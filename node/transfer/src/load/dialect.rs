@@ -89,9 +89,9 @@ pub(super) struct Format {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Spaces {
     Kept,
-    /// They are kept in string properties, and removed from ids and from other values.
+    /// Spaces are kept in string properties, and removed from ids and from other values.
     KeptInStrings,
-    /// They are removed, because the first line has a space after each delimiter.
+    /// Spaces are removed, because the first line has a space after each delimiter.
     Padding,
     Removed,
 }

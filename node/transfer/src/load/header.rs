@@ -128,9 +128,10 @@ pub(super) fn either(header: &StringRecord, id_type: Option<&ValueType>) -> Resu
     if has(|role| matches!(role, Role::Start(..) | Role::End(..))) {
         return edges(header, None).map(Layout::Edges);
     }
-    match has(|role| matches!(role, Role::Id(..))) {
-        true => nodes(header, Vec::new(), id_type).map(Layout::Nodes),
-        false => Err(LayoutError::Unclear),
+    if has(|role| matches!(role, Role::Id(..))) {
+        nodes(header, Vec::new(), id_type).map(Layout::Nodes)
+    } else {
+        Err(LayoutError::Unclear)
     }
 }
 

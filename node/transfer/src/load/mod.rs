@@ -243,7 +243,7 @@ async fn load(
     };
     let loaded = tokio::select! {
         loaded = work => loaded,
-        // Where signals cannot be heard the load goes on to its end.
+        // If no signal handler can be installed, the load runs to its end.
         Ok(()) = interrupted_twice(&stop) => Err(LoadError::Interrupted),
     };
     let Pipeline { summary, .. } = pipeline;

@@ -45,15 +45,15 @@ pub(super) struct Table {
     pub skipped_lines: u16,
     pub notation: Notation,
     pub filter: Option<RowFilter>,
-    /// This is set for a Parquet file, and has the columns of its whole table.
+    /// The columns of the whole table, if the file is in Parquet.
     pub parquet: Option<Arc<Columns>>,
-    /// This is set for a file whose lines name their own values.
+    /// The syntax of the lines, if they name their own values.
     pub records: Option<RecordSyntax>,
     /// How the load uses the columns of such files, by their positions. This is known once the layout is.
     pub uses: Arc<BTreeMap<usize, ColumnUse>>,
     /// True if the file was named as an edge list.
     pub is_edge_list: bool,
-    /// This is set for an edge list whose lines are converted to CSV.
+    /// The separation of the fields, if the file is an edge list whose lines are converted to CSV.
     pub separation: Option<Separation>,
     /// The default labels of the start and end nodes, if the file says that they are of two kinds.
     pub end_labels: Option<[&'static str; 2]>,

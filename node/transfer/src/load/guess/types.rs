@@ -108,9 +108,10 @@ pub(in crate::load) fn apply(tables: &mut [Table], layout: &mut Layout) -> Resul
     let mut open = Vec::new();
     for column in &mut layout.shared_mut().properties {
         let name = &tables[0].header[column.index];
-        let is_open = match ids.contains(&column.index) {
-            true => !tables[0].has_id_type && !name.contains('{'),
-            false => column.key == name.trim(),
+        let is_open = if ids.contains(&column.index) {
+            !tables[0].has_id_type && !name.contains('{')
+        } else {
+            column.key == name.trim()
         };
         if is_open && column.value_type == ValueType::String {
             open.push(column);

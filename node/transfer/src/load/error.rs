@@ -25,8 +25,8 @@ pub enum LoadError {
     },
     #[error("{0}; fix it, or leave such rows out with --skip-bad-rows (--dry-run finds them all)")]
     BadRow(BadRow),
-    #[error("more than {allowed} rows were left out, the last one at {last}; see --max-bad-rows")]
-    TooManyBadRows { allowed: u64, last: BadRow },
+    #[error("more than {0} rows were left out, the last one at {1}; see --max-bad-rows")]
+    TooManyBadRows(u64, BadRow),
     #[error("no node with label {label} has a property {property} that holds a text or a number")]
     NoneExist { label: String, property: String },
     #[error("{0} rows cannot be loaded")]
@@ -302,24 +302,8 @@ pub enum RowError {
     SeveralNodes { space: String, id: String },
     #[error("the type is empty")]
     EmptyType,
-    #[error("the text is not UTF-8; specify the file's encoding, for example --encoding windows-1252")]
-    NotUtf8,
     #[error("the text is not in the encoding that --encoding names")]
     NotEncoded,
-    #[error(
-        "a quote opens before {0:?} and is never closed; if quotes are ordinary characters in this file, use \
-         --quote none"
-    )]
-    NotClosed(String),
-    #[error(
-        "{0:?} follows a closing quote; write a quote inside a quoted field twice, or use --backslash-escapes if \
-         it is written as \\\", or --quote none if quotes are ordinary characters in this file"
-    )]
-    BehindQuote(String),
-    #[error("the row has more than {0} bytes: is there a quote that is not closed?")]
-    TooLong(usize),
-    #[error("the row has more than {0} fields")]
-    TooWide(usize),
     #[error(
         "column {column} has no name, and holds {text:?}: name it, or leave it out as :IGNORE (if a title precedes the \
              header, use --skip-lines)"
@@ -327,7 +311,7 @@ pub enum RowError {
     Unnamed { column: usize, text: String },
     #[error("this line repeats the header, perhaps because files were concatenated: remove the line")]
     Header,
-    /// A node or a relationship lacks a part, has a wrong one, or exceeds a limit of the members.
+    /// A row is malformed, or its node or relationship lacks a part, has a wrong one, or exceeds a limit of the members.
     #[error("{0}")]
     Entity(String),
 }
@@ -335,12 +319,22 @@ pub enum RowError {
 /// These messages name the flags that help.
 impl From<Problem> for RowError {
     fn from(problem: Problem) -> Self {
-        match problem {
-            Problem::NotUtf8 => RowError::NotUtf8,
-            Problem::NotClosed(beginning) => RowError::NotClosed(beginning),
-            Problem::BehindQuote(beginning) => RowError::BehindQuote(beginning),
-            Problem::TooLong(bytes) => RowError::TooLong(bytes),
-            Problem::TooWide(fields) => RowError::TooWide(fields),
-        }
+        RowError::Entity(match problem {
+            Problem::NotUtf8 => {
+                "the text is not UTF-8; specify the file's encoding, for example --encoding windows-1252".to_owned()
+            }
+            Problem::NotClosed(text) => format!(
+                "a quote opens before {text:?} and is never closed; if quotes are ordinary characters in this file, use \
+                 --quote none"
+            ),
+            Problem::BehindQuote(text) => format!(
+                "{text:?} follows a closing quote; write a quote inside a quoted field twice, or use --backslash-escapes \
+                 if it is written as \\\", or --quote none if quotes are ordinary characters in this file"
+            ),
+            Problem::TooLong(bytes) => {
+                format!("the row has more than {bytes} bytes: is there a quote that is not closed?")
+            }
+            Problem::TooWide(fields) => format!("the row has more than {fields} fields"),
+        })
     }
 }

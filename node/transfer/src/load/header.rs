@@ -95,11 +95,8 @@ pub(super) fn edges(header: &StringRecord, default_type: Option<String>) -> Resu
     }
     let end = |wanted: fn(&Role) -> bool, role| {
         let end = id_columns(&roles, wanted)?;
-        if end.columns.is_empty() {
-            Err(LayoutError::Missing { role })
-        } else {
-            Ok(end)
-        }
+        let is_present = !end.columns.is_empty();
+        is_present.then_some(end).ok_or(LayoutError::Missing { role })
     };
     let start = end(|role| matches!(role, Role::Start(..)), ":START_ID")?;
     let end = end(|role| matches!(role, Role::End(..)), ":END_ID")?;

@@ -26,7 +26,6 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 pub(super) use file::FileError;
 use file::RecordFile;
 pub(super) use inputs::{Changed, Inputs};
-use kotoba_proto::RequestNumber;
 use serde::{Deserialize, Serialize};
 
 use super::batch::Content;
@@ -54,8 +53,6 @@ pub enum JournalError {
         theirs: String,
         ours: String,
     },
-    #[error("recording the progress stopped unexpectedly: {0}")]
-    Stopped(String),
 }
 
 /// What the file holds, one after the other.
@@ -106,12 +103,12 @@ pub(super) struct Terms<'a> {
 /// An open progress file. Only one process has it open.
 pub(super) struct Journal {
     path: PathBuf,
-    client_id: [u8; 16],
+    pub client_id: [u8; 16],
     state: Mutex<State>,
 }
 
 struct State {
-    file: RecordFile<Record>,
+    file: RecordFile,
     /// Of earlier runs; each is taken out when it is read again.
     created: BTreeMap<u64, Created>,
     /// Of an earlier run that crashed: below which number batches were sent after which timestamp.
@@ -179,13 +176,9 @@ impl Journal {
         self.state().created.remove(&batch)
     }
 
-    /// Under which number a batch is sent.
-    pub(super) fn number(&self, batch: u64) -> RequestNumber {
-        RequestNumber {
-            client_id: self.client_id,
-            sequence: batch + 1,
-            sent_after: self.state().sent_after(batch),
-        }
+    /// Returns the timestamp after which an earlier run may have sent a batch.
+    pub(super) fn sent_after(&self, batch: u64) -> Option<u64> {
+        self.state().sent_after(batch)
     }
 
     /// Makes durable that a batch may be sent.
@@ -255,7 +248,7 @@ impl Journal {
     ) -> Result<(), JournalError> {
         let journal = self.clone();
         let done = tokio::task::spawn_blocking(move || work(&mut journal.state())).await;
-        done.map_err(|error| JournalError::Stopped(error.to_string()))?
+        done.expect("recording the progress does not panic")
     }
 
     fn state(&self) -> MutexGuard<'_, State> {

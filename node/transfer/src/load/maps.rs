@@ -16,11 +16,8 @@ pub(super) fn flatten(properties: &mut Properties) -> Result<(), RowError> {
     while let Some((key, value)) = pending.pop() {
         match value.kind {
             Some(Kind::Map(map)) => {
-                pending.extend(
-                    map.entries
-                        .into_iter()
-                        .map(|(inner, value)| (format!("{key}.{inner}"), value)),
-                );
+                let entries = map.entries.into_iter();
+                pending.extend(entries.map(|(inner, value)| (format!("{key}.{inner}"), value)));
             }
             None | Some(Kind::Null(_)) => {}
             Some(_) if properties.contains_key(&key) => {

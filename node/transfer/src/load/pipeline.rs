@@ -68,7 +68,7 @@ impl<S> Pipeline<S> {
             sender: Sender {
                 sink,
                 pace: Pace::new(concurrency, PATIENCE),
-                client_id: rand::random(),
+                client_id: journal.as_ref().map_or_else(rand::random, |journal| journal.client_id),
                 journal,
             },
             batch: MAX_OPERATIONS,

@@ -145,13 +145,7 @@ impl Plan {
                 ));
             }
         }
-        self.note_delta_log(&others);
-        if !others.is_empty() {
-            let names: Vec<String> = others.iter().map(|path| path.display().to_string()).collect();
-            let names = names.join(", ");
-            self.notes
-                .push(format!("skipped, because they are not .csv or .tsv files: {names}"));
-        }
+        self.note_skipped(&others, "not .csv or .tsv files");
         Ok(())
     }
 

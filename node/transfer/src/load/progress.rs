@@ -2,8 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use indicatif::HumanCount;
+
 use super::error::BadRow;
-use super::summary::{Summary, grouped};
+use super::summary::Summary;
 use kotoba_terminal::output::Format;
 use kotoba_terminal::progress::Bar;
 
@@ -63,7 +65,7 @@ impl Progress {
 
     pub(super) fn sorting(&self, rows: u64) {
         self.bar
-            .advance(self.bytes, || format!("sorting relationships: {}", grouped(rows)));
+            .advance(self.bytes, || format!("sorting relationships: {}", HumanCount(rows)));
     }
 
     pub(super) fn skipped(&mut self, row: &BadRow) {

@@ -61,13 +61,10 @@ impl BadRows {
 
     fn admit(&mut self, row: &BadRow) -> Result<(), LoadError> {
         self.count += 1;
-        match (self.allowed, self.count <= self.allowed) {
-            (_, true) => Ok(()),
-            (0, false) => Err(LoadError::BadRow(row.clone())),
-            (allowed, false) => Err(LoadError::TooManyBadRows {
-                allowed,
-                last: row.clone(),
-            }),
+        match self.allowed {
+            allowed if self.count <= allowed => Ok(()),
+            0 => Err(LoadError::BadRow(row.clone())),
+            allowed => Err(LoadError::TooManyBadRows(allowed, row.clone())),
         }
     }
 }

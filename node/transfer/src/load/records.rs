@@ -7,6 +7,7 @@ use std::fmt;
 use std::io::{self, BufReader, Read};
 use std::sync::LazyLock;
 
+use kotoba_import::rows::Problem;
 use kotoba_proto::v1::Value;
 use kotoba_proto::value::from_json;
 use regex::{Regex, bytes};
@@ -20,6 +21,7 @@ use super::document::lines::Lines;
 use super::edge_list::ENDS;
 use super::edge_list::lines::{is_comment, read_line};
 use super::error::RowError;
+use super::field::brackets;
 use super::field::warning::has_large_integer;
 use super::pattern;
 use super::rows::ReadRow;
@@ -188,7 +190,7 @@ impl<'de> Visitor<'de> for InOrder {
 }
 
 fn networkx_entries(line: &[u8]) -> Result<Entries, String> {
-    let line = str::from_utf8(line).map_err(|_| RowError::NotUtf8.to_string())?;
+    let line = str::from_utf8(line).map_err(|_| RowError::from(Problem::NotUtf8).to_string())?;
     let (ends, dictionary) = line.split_at(line.find('{').unwrap_or(line.len()));
     let ends = ends.trim_end_matches(' ');
     let ends = match ends.chars().next_back() {
@@ -197,7 +199,7 @@ fn networkx_entries(line: &[u8]) -> Result<Entries, String> {
         }
         _ => Vec::from_iter(ends.split_ascii_whitespace()),
     };
-    let entries = json_entries(python_as_json(dictionary).as_bytes()).ok();
+    let entries = python_as_json(dictionary).and_then(|json| json_entries(json.as_bytes()).ok());
     let Some(mut entries) = entries.filter(|_| ends.len() == ENDS.len()) else {
         return Err(
             "the line is not two ids and a dictionary of plain values (ids with blanks need another delimiter, such \
@@ -217,7 +219,7 @@ fn networkx_entries(line: &[u8]) -> Result<Entries, String> {
 }
 
 /// Rewrites the quotes, constants and tuples of a Python literal. Whatever else JSON lacks stays, and is refused later.
-fn python_as_json(mut rest: &str) -> String {
+fn python_as_json(mut rest: &str) -> Option<String> {
     // NumPy 2 prints its scalars as `np.float64(0.5)` and `np.True_`.
     static NUMPY: LazyLock<Regex> = LazyLock::new(|| pattern(r"np\.(?:(?:float|u?int)\d+\(([^()]*)\)|(True|False)_)"));
     let mut json = String::new();
@@ -233,21 +235,9 @@ fn python_as_json(mut rest: &str) -> String {
     };
     while let Some(opening) = rest.find(['\'', '"']) {
         json += &constants(&rest[..opening]);
-        json.push('"');
-        let mut characters = rest[opening..].chars();
-        let quote = characters.next();
-        while let Some(character) = characters.next().filter(|character| Some(*character) != quote) {
-            match character {
-                '"' => json += "\\\"",
-                '\\' => match characters.next() {
-                    Some('\'') => json.push('\''),
-                    escaped => json.extend(['\\'].into_iter().chain(escaped)),
-                },
-                other => json.push(other),
-            }
-        }
-        json.push('"');
-        rest = characters.as_str();
+        let (string, behind) = brackets::quoted(&rest[opening..])?;
+        json += &Json::from(string).to_string();
+        rest = behind;
     }
-    json + &constants(rest)
+    Some(json + &constants(rest))
 }

@@ -17,7 +17,7 @@ use kotoba_terminal::pace::{ASK_AGAIN_AFTER, Pace};
 pub(super) struct Sender<S> {
     pub sink: S,
     pub pace: Pace,
-    /// Under which batches are numbered where no journal numbers them.
+    /// The batches are numbered under this id. All runs of one load have the same.
     pub client_id: [u8; 16],
     /// Where what was created is noted; none for a load that cannot go on after it stopped.
     pub journal: Option<Arc<Journal>>,
@@ -41,7 +41,7 @@ impl<S: Sink> Sender<S> {
             Some(_) => Err(LoadError::OtherRows { rows: batch.rows }),
             None => {
                 journal.may_send(number).await?;
-                self.send(kind, number, journal.number(number).sent_after, batch).await
+                self.send(kind, number, journal.sent_after(number), batch).await
             }
         }
     }
@@ -54,9 +54,8 @@ impl<S: Sink> Sender<S> {
         sent_after: Option<u64>,
         batch: Batch,
     ) -> Result<Outcome, LoadError> {
-        let journal = self.journal.as_ref();
         let mut request = RequestNumber {
-            client_id: journal.map_or(self.client_id, |journal| journal.number(number).client_id),
+            client_id: self.client_id,
             sequence: number + 1,
             sent_after,
         };

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use indicatif::HumanCount;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -74,22 +75,17 @@ impl Summary {
         let mut table = Table::new(["kind", "name", "count"]);
         for (kind, counts) in [("node", &self.nodes), ("relationship", &self.edges)] {
             for (name, count) in counts {
-                table.push([kind.to_owned(), name.clone(), grouped(*count)]);
+                table.push([kind.to_owned(), name.clone(), HumanCount(*count).to_string()]);
             }
         }
         table.render()
     }
 
     pub(super) fn to_text(&self, took: Duration) -> String {
-        let skipped = match self.skipped {
-            0 => String::new(),
-            count => format!(", {} rows left out", grouped(count)),
-        };
-        let earlier = match self.earlier {
-            0 => String::new(),
-            count => format!(", {} of them by earlier runs", grouped(count)),
-        };
-        let (totals, rate) = (self.totals(), grouped(self.rate(took)));
+        let clause = |count, text| (count > 0).then(|| format!(", {} {text}", HumanCount(count)));
+        let skipped = clause(self.skipped, "rows left out").unwrap_or_default();
+        let earlier = clause(self.earlier, "of them by earlier runs").unwrap_or_default();
+        let (totals, rate) = (self.totals(), HumanCount(self.rate(took)));
         format!(
             "{}\n{totals} in {:.1} s ({rate} a second){earlier}{skipped}\n",
             self.table(),
@@ -106,20 +102,7 @@ impl Summary {
 
 /// `34,735 nodes, 70,842 relationships`.
 pub(super) fn totals((nodes, edges): (u64, u64)) -> String {
-    format!("{} nodes, {} relationships", grouped(nodes), grouped(edges))
-}
-
-/// 1234567 as `1,234,567`.
-pub(crate) fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (index, digit) in digits.char_indices() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
+    format!("{} nodes, {} relationships", HumanCount(nodes), HumanCount(edges))
 }
 
 #[cfg(test)]
@@ -149,13 +132,5 @@ relationship  KNOWS         7
         let json = summary().to_json(Duration::from_secs(2));
         assert_eq!(json["labels"]["Person"], 1234);
         assert_eq!(json["rows_per_second"], 621);
-    }
-
-    #[test]
-    fn digits_are_grouped_by_three() {
-        let cases = [(0, "0"), (999, "999"), (1000, "1,000"), (1234567, "1,234,567")];
-        for (number, text) in cases {
-            assert_eq!(grouped(number), text);
-        }
     }
 }

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::path::Path;
 
+use indicatif::HumanCount;
 use kotoba_backup::Progress as _;
 use serde::{Deserialize, Serialize};
 
@@ -10,7 +11,7 @@ use super::entity::Adaptation;
 use super::neo4j::Neo4j;
 use super::work_dir::unusable;
 use crate::load::spooled::SpoolWriter;
-use crate::load::summary::{Summary, grouped};
+use crate::load::summary::Summary;
 use crate::scan::Entities;
 use kotoba_terminal::CliError;
 use kotoba_terminal::output::Format;
@@ -58,7 +59,7 @@ impl fmt::Display for Unsupported {
         }
         match self.count - self.examples.len() as u64 {
             0 => Ok(()),
-            more => write!(formatter, "\n  and {} more", grouped(more)),
+            more => write!(formatter, "\n  and {} more", HumanCount(more)),
         }
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures::future::try_join;
+use indicatif::HumanCount;
 use kotoba_backup::Progress as _;
 
 use super::copy::ROWS_PER_REPORT;
@@ -10,7 +11,7 @@ use super::digest::{Bucket, Digest, Hash, Hasher, bucket_of};
 use super::entity::{Adaptation, Entity};
 use super::neo4j::Neo4j;
 use super::target::Target;
-use crate::load::summary::{Summary, grouped};
+use crate::load::summary::Summary;
 use crate::scan::Entities;
 use kotoba_terminal::CliError;
 use kotoba_terminal::output::{Format, note};
@@ -99,7 +100,7 @@ fn differing_groups(source: &Digest, copy: &Digest) -> Vec<String> {
     let describe = |key: &(Entities, String)| {
         let [original, copied] = [source, copy].map(|digest| digest.groups.get(key).copied().unwrap_or_default());
         let (kind, name) = (key.0.name(), &key.1);
-        let counts = [original.count, copied.count].map(grouped);
+        let counts = [original.count, copied.count].map(HumanCount);
         match (original == copied, original.count == copied.count) {
             (true, _) => None,
             (false, true) => Some(format!(

@@ -3,7 +3,7 @@
 //! The state is replaced atomically, and only after the work that it records is on disk. After a power failure, it therefore
 //! never claims more than exists.
 
-use std::fs::{self, DirBuilder, File, TryLockError};
+use std::fs::{self, DirBuilder, File};
 use std::io::{self, Write};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::copy::Copied;
 use super::entity::Adaptation;
+use crate::lock_folder;
 use crate::scan::Entities;
 use kotoba_terminal::CliError;
 
@@ -132,15 +133,7 @@ impl WorkDir {
 
 fn lock(path: &Path) -> io::Result<File> {
     DirBuilder::new().recursive(true).mode(0o700).create(path)?;
-    if !path.join(LOCK).exists() && fs::read_dir(path)?.next().is_some() {
-        return Err(io::Error::other("the folder holds other files"));
-    }
-    let lock = File::create(path.join(LOCK))?;
-    match lock.try_lock() {
-        Ok(()) => Ok(lock),
-        Err(TryLockError::WouldBlock) => Err(io::Error::other("another migration is using it")),
-        Err(TryLockError::Error(error)) => Err(error),
-    }
+    lock_folder(path, LOCK)
 }
 
 fn read_state(path: &Path) -> io::Result<Option<State>> {

@@ -30,30 +30,23 @@ struct Line {
 }
 
 pub(super) struct ExportedLines {
-    text: Lines,
-    kind: Entities,
-    line: Vec<u8>,
-}
-
-impl ExportedLines {
-    pub(super) fn new(text: Lines, kind: Entities) -> Self {
-        let line = Vec::new();
-        ExportedLines { text, kind, line }
-    }
+    pub text: Lines,
+    pub kind: Entities,
 }
 
 impl Reader for ExportedLines {
     fn next(&mut self, _: &mut Remarks) -> io::Result<Option<Found>> {
+        let mut line = Vec::new();
         loop {
             self.text.begin_entity();
             let number = self.text.line;
-            if !read_line(&mut self.text, &mut self.line)? {
+            if !read_line(&mut self.text, &mut line)? {
                 return Ok(None);
             }
-            if self.line.trim_ascii().is_empty() {
+            if line.trim_ascii().is_empty() {
                 continue;
             }
-            let entity = entity(&self.line).map_err(|cause| {
+            let entity = entity(&line).map_err(|cause| {
                 RowError::Entity(format!(
                     "the line is neither a node nor a relationship of kotoba export: {cause}"
                 ))

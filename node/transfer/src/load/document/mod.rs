@@ -75,7 +75,7 @@ impl Document {
         let text = || lines::Lines::new(self.input.text(self.encoding, count)?).map_err(unreadable);
         Ok(match &self.syntax {
             Syntax::ApocJson => Box::new(apoc_json::Objects::new(text()?, kind).map_err(unreadable)?),
-            Syntax::Exported => Box::new(exported::ExportedLines::new(text()?, kind)),
+            Syntax::Exported => Box::new(exported::ExportedLines { text: text()?, kind }),
             Syntax::GraphMl(options) => Box::new(graphml::Elements::new(text()?, kind, options.clone())),
             Syntax::Spool => Box::new(spool::Records::new(self.input.file()?, count.clone())),
         })

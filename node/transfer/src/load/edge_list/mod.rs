@@ -5,6 +5,7 @@
 pub(super) mod lines;
 mod outline;
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
 
 use regex::Regex;
@@ -24,6 +25,8 @@ use super::table::{Header, Table, join_options};
 
 pub(super) const WEIGHT: &str = "weight";
 pub(super) const ENDS: [&str; 2] = ["source", "target"];
+/// The lines of an edge list may have two ends, a weight and a time.
+const MAX_WIDTHS: usize = 3;
 
 /// Describes the files of an edge list, which are all written like the first. Adds what a person should know to `notes`.
 pub(super) fn tables(
@@ -92,7 +95,7 @@ pub(super) fn tables(
         }
         comment => {
             if roles.start_column.is_none() {
-                refuse_other_meanings(&outline, &rows).map_err(misunderstood)?;
+                refuse_other_meanings(&outline, &rows, separation).map_err(misunderstood)?;
             }
             notes_on_first_lines(&outline, &rows, comment, roles)
                 .into_iter()
@@ -135,9 +138,13 @@ fn is_matrix(first: &Header, rows: &[Header]) -> bool {
 }
 
 /// Fails if the first two columns of a file that seems to have no header may be something other than ends.
-fn refuse_other_meanings(outline: &Outline, rows: &[Header]) -> Result<(), LayoutError> {
+fn refuse_other_meanings(outline: &Outline, rows: &[Header], separation: Separation) -> Result<(), LayoutError> {
     static PREAMBLE: LazyLock<Regex> =
         LazyLock::new(|| pattern(r"^(p (edge|col|sp|max|min) +\d+ +\d+ *$|[,;\t]0[,;\t]1\b)"));
+    let widths = BTreeSet::from_iter(
+        rows.iter()
+            .map(|row| row.iter().filter(|text| !text.is_empty()).count()),
+    );
     // The comments of DIMACS begin with `c`.
     let first = outline.first_lines.iter().find(|(_, line)| !line.starts_with('c'));
     let (observation, meaning) = if let Some((number, _)) = first.filter(|(_, line)| PREAMBLE.is_match(line)) {
@@ -154,6 +161,16 @@ fn refuse_other_meanings(outline: &Outline, rows: &[Header]) -> Result<(), Layou
             "the first row looks like a header of pandas, whose unnamed first column numbers the rows".to_owned(),
             format!("it is one, add --start-column '{start}' --end-column '{end}'"),
         )
+    } else if is_array(outline, rows) {
+        (
+            "the file has at least as many columns of numbers as lines".to_owned(),
+            "it is a matrix, or has a relationship in each column, convert it to an edge list".to_owned(),
+        )
+    } else if separation == Separation::Blanks && widths.len() > MAX_WIDTHS {
+        (
+            "the lines have many different lengths".to_owned(),
+            "each lists the neighbours of a node, convert the file to an edge list".to_owned(),
+        )
     } else if ends::are_triples(rows) {
         (
             "the second column has a few words that the first and the third lack".to_owned(),
@@ -169,6 +186,13 @@ fn refuse_other_meanings(outline: &Outline, rows: &[Header]) -> Result<(), Layou
     };
     let otherwise = "each row begins with two nodes, add --start-column 1 --end-column 2";
     Err(LayoutError::ambiguous(observation, &meaning, otherwise))
+}
+
+/// Returns whether the rows are all numbers, and form a square or two long lines.
+fn is_array(outline: &Outline, rows: &[Header]) -> bool {
+    let shape = (outline.line_count as usize, rows.first().map_or(0, Header::len));
+    let has_shape = matches!(shape, (2, 9..)) || shape.0 == shape.1 && shape.0 > 3;
+    has_shape && !outline.has_banner && rows.iter().flatten().all(are_numbers)
 }
 
 /// Returns whether the first row names the columns. The second row shows what values look like.
@@ -268,9 +292,6 @@ fn notes_on_first_lines(outline: &Outline, rows: &[Header], comment: Option<Comm
     let is_numbered = |(number, row): (usize, &Header)| row.len() > ENDS.len() && row[0].parse() == Ok(number);
     if roles.start_column.is_none() && rows.len() > 2 && rows.iter().enumerate().all(is_numbered) {
         notes.push("if the first column only numbers the rows, add --start-column 2 --end-column 3".to_owned());
-    }
-    if first.len() > 3 && outline.line_count == first.len() as u64 {
-        notes.push("each line is loaded as one relationship; an adjacency matrix must be converted first".to_owned());
     }
     notes
 }

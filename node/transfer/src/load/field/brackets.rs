@@ -138,7 +138,7 @@ fn sql_elements(inner: &str, brackets: [char; 2], quote: char) -> Option<Bracket
 }
 
 /// Returns the string in the quotes at the beginning of a text, and the rest.
-fn quoted(text: &str) -> Option<(String, &str)> {
+pub(in crate::load) fn quoted(text: &str) -> Option<(String, &str)> {
     let mut letters = text.chars();
     let quote = letters.next()?;
     let mut string = String::new();

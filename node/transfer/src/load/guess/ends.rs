@@ -93,7 +93,10 @@ pub(super) fn of(header: &Header, rows: &[StringRecord], is_edge_list: bool) -> 
 ///
 /// The pairs `user1` and `user2`, `page_a` and `page_b`, and `src_ip` and `dst_ip` each name one kind of node.
 pub(in crate::load) fn may_be_two_kinds(names: [&str; 2]) -> bool {
-    nouns(names[0]) != nouns(names[1]) && named_pairs(&Header::from(names.as_slice())).is_empty()
+    // Beside any letter but `v`, the letter `u` stands for a user.
+    static USER: LazyLock<Regex> = LazyLock::new(|| pattern(r"(?i)^u(_id)?,[a-tw-z](_id)?$"));
+    let differ = nouns(names[0]) != nouns(names[1]) || USER.is_match(&names.join(","));
+    differ && named_pairs(&Header::from(names.as_slice())).is_empty()
 }
 
 /// Returns the words of a name, without those that give a direction.
@@ -153,9 +156,9 @@ pub(in crate::load) fn are_triples(rows: &[StringRecord]) -> bool {
     let [subjects, middle, objects] = [0, 1, 2].map(|column| Values::of(rows, column));
     let are_few_words = middle.kind == Kind::Text && middle.distinct.len() <= objects.distinct.len();
     let are_apart = middle.shared_with(&subjects) + middle.shared_with(&objects) == 0;
-    let has_repeats = middle.distinct.len() < rows.len();
+    let may_repeat = middle.distinct.len() < rows.len() || (2..ROWS_FOR_UNIQUENESS).contains(&rows.len());
     let may_be_ids = objects.kind == Kind::Text || [subjects.kind, objects.kind] == [Kind::Number; 2];
-    are_few_words && are_apart && (objects.shared_with(&subjects) > 0 || may_be_ids && has_repeats)
+    are_few_words && are_apart && (objects.shared_with(&subjects) > 0 || may_be_ids && may_repeat)
 }
 
 /// The values that a column has in the first rows.

@@ -1,6 +1,6 @@
 //! The folder in which a first load keeps its backup until the cluster has all of it.
 
-use std::fs::{self, File, TryLockError};
+use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -9,6 +9,7 @@ use kotoba_backup::{Store, StoreOptions};
 use serde::{Deserialize, Serialize};
 
 use crate::load::summary::Summary;
+use crate::lock_folder;
 use kotoba_terminal::CliError;
 
 /// This file marks the folder as that of a load, and is locked while the load runs.
@@ -42,21 +43,10 @@ fn unusable(path: &Path) -> impl Fn(io::Error) -> CliError {
 impl Folder {
     /// The folder is deleted at the end, so it must be empty or be that of an earlier run.
     pub(super) fn open(path: &Path) -> Result<Self, CliError> {
-        let open = || {
-            fs::create_dir_all(path)?;
-            if !path.join(LOCK).exists() && fs::read_dir(path)?.next().is_some() {
-                return Err(io::Error::other("the folder holds other files"));
-            }
-            let lock = File::create(path.join(LOCK))?;
-            match lock.try_lock() {
-                Ok(()) => Ok(lock),
-                Err(TryLockError::WouldBlock) => Err(io::Error::other("another load is using it")),
-                Err(TryLockError::Error(error)) => Err(error),
-            }
-        };
+        let lock = fs::create_dir_all(path).and_then(|()| lock_folder(path, LOCK));
         Ok(Folder {
             path: path.to_owned(),
-            _lock: open().map_err(unusable(path))?,
+            _lock: lock.map_err(unusable(path))?,
         })
     }
 

@@ -4,8 +4,7 @@
 //! it may say what was sent.
 
 use std::fs::{File, OpenOptions, TryLockError};
-use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
-use std::marker::PhantomData;
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
 use serde::Serialize;
@@ -17,8 +16,6 @@ use crate::load::short_hash;
 const MAGIC: &[u8; 9] = b"KTB-LOAD2";
 const CHECK_BYTES: usize = 8;
 const HEAD_BYTES: usize = 4 + CHECK_BYTES;
-/// A batch of a thousand nodes is some 10 KB.
-const MAX_RECORD_BYTES: usize = 1 << 20;
 
 #[derive(Debug, thiserror::Error)]
 pub enum FileError {
@@ -32,13 +29,13 @@ pub enum FileError {
     Format { path: PathBuf },
     #[error("the progress file {} is damaged at byte {at}, so the load cannot resume: delete the loaded data and this \
          file, then load again", path.display())]
-    Damaged { path: PathBuf, at: u64 },
+    Damaged { path: PathBuf, at: usize },
     #[error("cannot record the progress in {}: {source}", path.display())]
     Write { path: PathBuf, source: io::Error },
 }
 
 impl FileError {
-    pub(super) fn damaged(path: &Path, at: u64) -> Self {
+    pub(super) fn damaged(path: &Path, at: usize) -> Self {
         FileError::Damaged {
             path: path.to_owned(),
             at,
@@ -53,54 +50,45 @@ impl FileError {
     }
 }
 
-pub(super) struct RecordFile<R> {
+pub(super) struct RecordFile {
     path: PathBuf,
     file: File,
-    records: PhantomData<R>,
 }
 
-impl<R: Serialize + DeserializeOwned> RecordFile<R> {
-    /// Opens or makes the file, for this process alone, with the records that are in it.
-    pub(super) fn open(path: &Path) -> Result<(Self, Vec<R>), FileError> {
+impl RecordFile {
+    /// Opens or makes the file, for this process alone, with the records that are in it. The rest is cut off.
+    pub(super) fn open<R: DeserializeOwned>(path: &Path) -> Result<(Self, Vec<R>), FileError> {
         let open_error = |source| FileError::Open {
             path: path.to_owned(),
             source,
         };
         let mut options = OpenOptions::new();
-        options.read(true).write(true).create(true).truncate(false);
+        options.read(true).append(true).create(true);
         let mut file = options.open(path).map_err(open_error)?;
         match file.try_lock() {
             Ok(()) => {}
             Err(TryLockError::WouldBlock) => return Err(FileError::InUse { path: path.to_owned() }),
             Err(TryLockError::Error(source)) => return Err(open_error(source)),
         }
-        let (records, end) = read_all(path, &mut file)?;
+        let mut bytes = Vec::new();
+        file.read_to_end(&mut bytes).map_err(open_error)?;
+        let (records, end) = whole_records(path, &bytes)?;
         let mut opened = RecordFile {
             path: path.to_owned(),
             file,
-            records: PhantomData,
         };
-        opened.cut(end).map_err(|source| FileError::write(path, source))?;
+        opened.written(|file| file.set_len(end as u64))?;
+        if end == 0 {
+            opened.written(|file| file.write_all(MAGIC))?;
+        }
         Ok((opened, records))
     }
 
-    /// Drops what is behind the last whole record.
-    fn cut(&mut self, end: u64) -> io::Result<()> {
-        self.file.set_len(end)?;
-        self.file.seek(SeekFrom::Start(end))?;
-        if end == 0 { self.file.write_all(MAGIC) } else { Ok(()) }
-    }
-
     /// Adds a record; it outlives this process at once, the machine after a sync.
-    pub(super) fn append(&mut self, record: &R) -> Result<(), FileError> {
-        let head = vec![0; HEAD_BYTES];
-        let mut bytes =
-            postcard::to_extend(record, head).expect("memory takes every byte, and every field has a postcard form");
-        let body = bytes.len() - HEAD_BYTES;
-        let length = u32::try_from(body).expect("a record is far below 4 GiB");
-        let check = short_hash::<CHECK_BYTES>(&bytes[HEAD_BYTES..]);
-        bytes[..4].copy_from_slice(&length.to_le_bytes());
-        bytes[4..HEAD_BYTES].copy_from_slice(&check);
+    pub(super) fn append(&mut self, record: &impl Serialize) -> Result<(), FileError> {
+        let body = postcard::to_extend(record, Vec::new()).expect("every field has a postcard form");
+        let length = u32::try_from(body.len()).expect("a record is far below 4 GiB");
+        let bytes = [&length.to_le_bytes(), &short_hash::<CHECK_BYTES>(&body)[..], &body].concat();
         self.written(|file| file.write_all(&bytes))
     }
 
@@ -110,10 +98,7 @@ impl<R: Serialize + DeserializeOwned> RecordFile<R> {
 
     /// Makes a new file durable together with its name.
     pub(super) fn sync_new(&mut self) -> Result<(), FileError> {
-        let folder = match self.path.parent() {
-            Some(folder) if !folder.as_os_str().is_empty() => folder.to_owned(),
-            Some(_) | None => PathBuf::from("."),
-        };
+        let folder = self.path.with_file_name(".");
         self.written(|file| {
             file.sync_all()?;
             File::open(&folder)?.sync_all()
@@ -125,88 +110,42 @@ impl<R: Serialize + DeserializeOwned> RecordFile<R> {
     }
 }
 
-/// All whole records, and where the last of them ends; 0 for a file that was not begun.
-fn read_all<R: DeserializeOwned>(path: &Path, file: &mut File) -> Result<(Vec<R>, u64), FileError> {
-    let failed = |source| FileError::Open {
-        path: path.to_owned(),
-        source,
-    };
-    let length = file.metadata().map_err(failed)?.len();
-    let mut reader = BufReader::with_capacity(MAX_RECORD_BYTES, file);
-    let mut magic = [0; MAGIC.len()];
-    if length < MAGIC.len() as u64 {
+/// Returns all whole records, and where the last of them ends. That is 0 for a file that was not begun.
+fn whole_records<R: DeserializeOwned>(path: &Path, bytes: &[u8]) -> Result<(Vec<R>, usize), FileError> {
+    if bytes.len() < MAGIC.len() {
         return Ok((Vec::new(), 0));
     }
-    reader.read_exact(&mut magic).map_err(failed)?;
-    if magic != *MAGIC {
+    if !bytes.starts_with(MAGIC) {
         return Err(FileError::Format { path: path.to_owned() });
     }
-    let mut records = Vec::new();
-    let mut at = MAGIC.len() as u64;
-    while let Some(body) = read_one(&mut reader, length - at).map_err(failed)? {
-        match postcard::from_bytes(&body) {
-            Ok(record) => records.push(record),
-            Err(_) => return Err(FileError::damaged(path, at)),
+    let (mut records, mut at) = (Vec::new(), MAGIC.len());
+    while let Some((length, rest)) = bytes[at..].split_first_chunk() {
+        let length = u32::from_le_bytes(*length) as usize;
+        let (record, behind) = rest.split_at(rest.len().min(CHECK_BYTES + length));
+        let checked = record.split_first_chunk::<CHECK_BYTES>();
+        match checked.filter(|(check, body)| body.len() == length && short_hash(body) == **check) {
+            Some((_, body)) => records.push(postcard::from_bytes(body).map_err(|_| FileError::damaged(path, at))?),
+            // A power failure cuts the last record off, and may leave zeros behind it.
+            None if behind.iter().all(|byte| *byte == 0) => break,
+            None => return Err(FileError::damaged(path, at)),
         }
-        at += (HEAD_BYTES + body.len()) as u64;
+        at += HEAD_BYTES + length;
     }
-    match is_cut_off(path, at).map_err(failed)? {
-        true => Ok((records, at)),
-        false => Err(FileError::damaged(path, at)),
-    }
-}
-
-/// The next record's body; `None` where what is left is no whole record.
-fn read_one(reader: &mut impl Read, left: u64) -> io::Result<Option<Vec<u8>>> {
-    if left < HEAD_BYTES as u64 {
-        return Ok(None);
-    }
-    let mut length = [0; 4];
-    let mut check = [0; CHECK_BYTES];
-    reader.read_exact(&mut length)?;
-    reader.read_exact(&mut check)?;
-    let length = u32::from_le_bytes(length) as usize;
-    if length == 0 || length > MAX_RECORD_BYTES || length as u64 > left - HEAD_BYTES as u64 {
-        return Ok(None);
-    }
-    let mut body = vec![0; length];
-    reader.read_exact(&mut body)?;
-    Ok((short_hash::<CHECK_BYTES>(&body) == check).then_some(body))
-}
-
-/// Whether what begins here is no more than one record, cut off by a power failure or lost in the zeros that it leaves.
-fn is_cut_off(path: &Path, at: u64) -> io::Result<bool> {
-    let mut file = File::open(path)?;
-    file.seek(SeekFrom::Start(at))?;
-    let mut head = Vec::new();
-    let mut written = 0;
-    for (index, byte) in BufReader::with_capacity(MAX_RECORD_BYTES, file).bytes().enumerate() {
-        let byte = byte?;
-        if head.len() < 4 {
-            head.push(byte);
-        }
-        if byte != 0 {
-            written = index + 1;
-        }
-    }
-    let Some(length) = head.first_chunk::<4>() else {
-        return Ok(true);
-    };
-    Ok(written <= HEAD_BYTES + u32::from_le_bytes(*length) as usize)
+    Ok((records, at))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn open(path: &Path) -> Result<(RecordFile<String>, Vec<String>), FileError> {
+    fn open(path: &Path) -> Result<(RecordFile, Vec<String>), FileError> {
         RecordFile::open(path)
     }
 
     fn written(path: &Path, records: &[&str]) {
         let (mut file, _) = open(path).unwrap();
         for record in records {
-            file.append(&(*record).to_owned()).unwrap();
+            file.append(record).unwrap();
         }
         file.sync_new().unwrap();
     }

@@ -27,29 +27,28 @@ async fn what_was_created_is_known_after_a_crash_and_what_was_sent_is_in_doubt()
     let first = open(&path, terms(10));
     for batch in 0..3 {
         first.may_send(batch).await.unwrap();
-        assert_eq!(first.number(batch).sent_after, None);
+        assert_eq!(first.sent_after(batch), None);
     }
     first.created(1, created(&[7, 8]), 15).await.unwrap();
-    let number = first.number(0);
+    let client_id = first.client_id;
     drop(first);
 
     let second = open(&path, terms(20));
     assert_eq!(second.created_earlier(), 1);
     assert_eq!(second.take_created(1), Some(created(&[7, 8])));
     assert_eq!(second.take_created(0), None);
-    let again = second.number(0);
-    assert_eq!((again.client_id, again.sequence), (number.client_id, number.sequence));
-    assert_eq!(again.sent_after, Some(10));
+    assert_eq!(second.client_id, client_id);
+    assert_eq!(second.sent_after(0), Some(10));
     // Beyond what the first run could have sent, nothing is in doubt.
     let next = SENT_AFTER_ONE_SYNC;
-    assert_eq!(second.number(next - 1).sent_after, Some(10));
-    assert_eq!(second.number(next).sent_after, None);
+    assert_eq!(second.sent_after(next - 1), Some(10));
+    assert_eq!(second.sent_after(next), None);
     second.may_send(next).await.unwrap();
     drop(second);
 
     let third = open(&path, terms(30));
-    assert_eq!(third.number(next - 1).sent_after, Some(10));
-    assert_eq!(third.number(next).sent_after, Some(20));
+    assert_eq!(third.sent_after(next - 1), Some(10));
+    assert_eq!(third.sent_after(next), Some(20));
     assert_eq!(third.totals(), (2, 0), "also of batches that this run has not come to");
 }
 
@@ -67,8 +66,7 @@ async fn a_sync_is_needed_only_once_for_many_batches() {
     journal.may_send(SENT_AFTER_ONE_SYNC).await.unwrap();
     drop(journal);
     // The newest timestamp that was known then stands for what is sent later.
-    let number = open(&path, terms(100)).number(SENT_AFTER_ONE_SYNC);
-    assert_eq!(number.sent_after, Some(99));
+    assert_eq!(open(&path, terms(100)).sent_after(SENT_AFTER_ONE_SYNC), Some(99));
 }
 
 #[test]
@@ -98,17 +96,14 @@ async fn a_load_that_stopped_in_order_leaves_in_doubt_only_what_it_says() {
     drop(first);
 
     let second = open(&path, terms(20));
-    assert_eq!(
-        [0, 3, 4].map(|batch| second.number(batch).sent_after),
-        [None, Some(10), None]
-    );
+    assert_eq!([0, 3, 4].map(|batch| second.sent_after(batch)), [None, Some(10), None]);
     second.may_send(0).await.unwrap();
     drop(second);
 
     // The second crashed: what it may have sent is in doubt since then, what was in doubt before, since before.
     let third = open(&path, terms(30));
-    assert_eq!(third.number(0).sent_after, Some(20));
-    assert_eq!(third.number(3).sent_after, Some(10));
+    assert_eq!(third.sent_after(0), Some(20));
+    assert_eq!(third.sent_after(3), Some(10));
 }
 
 #[tokio::test]
@@ -129,8 +124,8 @@ async fn what_a_crash_left_in_doubt_stays_so_until_it_is_come_to() {
         early.stopped(BTreeSet::new(), 8).await.unwrap();
     }
     let last = open(&path, terms(40));
-    assert_eq!(last.number(8).sent_after, Some(10));
-    assert_eq!(last.number(SENT_AFTER_ONE_SYNC - 1).sent_after, Some(10));
-    assert_eq!(last.number(SENT_AFTER_ONE_SYNC).sent_after, None);
+    assert_eq!(last.sent_after(8), Some(10));
+    assert_eq!(last.sent_after(SENT_AFTER_ONE_SYNC - 1), Some(10));
+    assert_eq!(last.sent_after(SENT_AFTER_ONE_SYNC), None);
     assert_eq!(last.created_earlier(), 9);
 }

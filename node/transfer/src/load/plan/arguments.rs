@@ -30,8 +30,7 @@ impl Plan {
                 input.partitions = Partition::all_of(file.strip_prefix(base).unwrap_or(file));
                 inputs.push(input);
             }
-            self.note_delta_log(&parts.skipped);
-            self.note_skipped(&parts.skipped);
+            self.note_skipped(&parts.skipped, "neither parts of the table nor NAME=VALUE folders");
         }
         Ok(inputs)
     }
@@ -42,25 +41,20 @@ impl Plan {
         known.map_or_else(|| Input::of(path), |graph| Ok(graph.input.clone()))
     }
 
-    fn note_skipped(&mut self, skipped: &[PathBuf]) {
-        let mut names = Vec::from_iter(skipped.iter().take(MAX_LISTED).map(|path| path.display().to_string()));
-        if skipped.len() > MAX_LISTED {
-            names.push(format!("and {} more", skipped.len() - MAX_LISTED));
-        }
-        if !names.is_empty() {
-            self.note(format!(
-                "skipped, because they are neither parts of the table nor NAME=VALUE folders: {}",
-                names.join(", ")
-            ));
-        }
-    }
-
-    pub(super) fn note_delta_log(&mut self, skipped: &[PathBuf]) {
+    /// Notes the files and folders that are not read, and what they are.
+    pub(super) fn note_skipped(&mut self, skipped: &[PathBuf], kind: &str) {
         if let Some(log) = skipped.iter().find(|path| path.ends_with("_delta_log")) {
             self.note(format!(
                 "{} is not read, so rows that Delta Lake has deleted or replaced are loaded too",
                 log.display()
             ));
+        }
+        let mut names = Vec::from_iter(skipped.iter().take(MAX_LISTED).map(|path| path.display().to_string()));
+        if skipped.len() > MAX_LISTED {
+            names.push(format!("and {} more", skipped.len() - MAX_LISTED));
+        }
+        if !names.is_empty() {
+            self.note(format!("skipped, because they are {kind}: {}", names.join(", ")));
         }
     }
 

@@ -28,7 +28,7 @@ fn two_kinds_of_nodes_have_their_own_ids() {
 
 #[test]
 fn an_id_at_both_ends_needs_a_label_if_the_header_may_name_two_kinds() {
-    for header in ["userId,movieId", "user_id,friend_id", "#user,item", "USER,TAG"] {
+    for header in "userId,movieId user_id,friend_id #user,item USER,TAG u,i u_id,m_id".split(' ') {
         let content = format!("{header}\n1,2\n2,3\n");
         let refused = edge_list(&content, "").unwrap_err();
         let options = "add --start-label and --end-label; if they are one kind, add --node-label";
@@ -148,12 +148,8 @@ fn a_line_of_sizes_is_skipped_if_the_format_has_one_and_is_otherwise_named() {
     ] {
         edge_list(content, "").unwrap().assert_says(&["add --skip-lines 1"]);
     }
-    for (content, note) in [
-        ("0,5,6\n1,5,7\n2,6,7\n", "numbers the rows"),
-        (&"0 1 0 1\n".repeat(4), "matrix"),
-    ] {
-        edge_list(content, "").unwrap().assert_says(&[note]);
-    }
+    let numbered = edge_list("0,5,6\n1,5,7\n2,6,7\n", "").unwrap();
+    numbered.assert_says(&["numbers the rows"]);
     assert_eq!(edge_list("1 2\n2 3\n3 1\n", "").unwrap().said, "");
 }
 
@@ -163,6 +159,10 @@ fn a_line_with_two_meanings_is_refused_with_the_option_for_each() {
         ("1 2 0,5\n2 3 1,5\n", ["--delimiter ' '", "--delimiter ','"]),
         ("a b 0,5\n", ["--delimiter ' '", "--delimiter ','"]),
         ("1 isa 2\n3 isa 4\n", ["--type-column 2", "--end-column 2"]),
+        ("cat isa pet\ndog eats meat\n", ["--type-column 2", "--end-column 2"]),
+        (&"0 1 0 1\n".repeat(4), ["it is a matrix", "--end-column 2"]),
+        (&"0 1 2 3 4 5 6 7 8\n".repeat(2), ["each column", "--end-column 2"]),
+        ("1 2 3 4 5\n2 3 4 5\n3 4 5\n4 5\n", ["neighbours", "--end-column 2"]),
         ("hero1,hero2\na,b\n", ["--end-column 'hero2'", "--end-column 2"]),
         (",0,1\n0,5,6\n", ["--skip-lines 1 --start-column 2", "--end-column 2"]),
         (

@@ -88,9 +88,13 @@ impl Admin {
             .map(drop)
     }
 
-    pub(super) async fn drain(&self, member_id: u64) -> Result<MemberProgress, ClusterError> {
+    pub(super) async fn drain(&self, member_id: u64, lower_copies: bool) -> Result<MemberProgress, ClusterError> {
         let mut client = self.client.clone();
-        let answer = self.within_deadline(client.drain(DrainRequest { member_id })).await?;
+        let request = DrainRequest {
+            member_id,
+            lower_copies,
+        };
+        let answer = self.within_deadline(client.drain(request)).await?;
         Ok(answer.progress.unwrap_or_default())
     }
 

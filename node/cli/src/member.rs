@@ -20,9 +20,9 @@ pub enum MemberCommand {
     List(ListArgs),
     /// Move all replicas off a member, and show the progress
     #[command(after_help = "Examples:
-  kotoba member drain 4                                refused if the other members cannot hold its replicas
+  kotoba member drain 4                                refused if the other members cannot hold all copies
   kotoba member drain 4 --no-wait                      return at once; follow it with `kotoba member list`")]
-    Drain(LeavingArgs),
+    Drain(DrainArgs),
     /// Stop draining a member; replicas that have already moved stay where they are until the next rebalance
     #[command(after_help = "Examples:
   kotoba member cancel-drain 4
@@ -45,6 +45,15 @@ pub struct LeavingArgs {
     /// Send the request and return without waiting for it to complete
     #[arg(long)]
     pub(super) no_wait: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct DrainArgs {
+    #[command(flatten)]
+    pub(super) leaving: LeavingArgs,
+    /// Consent to fewer copies of each partition, if the replication factor is automatic and too few members remain
+    #[arg(long)]
+    pub(super) lower_copies: bool,
 }
 
 #[derive(Debug, Args)]

@@ -44,7 +44,11 @@ fn member(status: &GetStatusResponse, id: u64) -> &MemberStatus {
 }
 
 async fn drain(cluster: &Cluster, through: u64, member_id: u64) -> Result<MemberProgress, Status> {
-    let answer = cluster.admin(through).drain(DrainRequest { member_id }).await?;
+    let request = DrainRequest {
+        member_id,
+        lower_copies: false,
+    };
+    let answer = cluster.admin(through).drain(request).await?;
     Ok(answer.into_inner().progress.unwrap())
 }
 

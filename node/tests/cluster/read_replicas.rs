@@ -140,7 +140,7 @@ fn a_full_or_lost_read_replica_is_named_and_holds_nothing_up() {
         assert_eq!(Bolt::connect(cluster.bolt(1)).servers(context, "READ").len(), 3);
         let writer = Writer::start(cluster.client_of(1), "Meanwhile");
         writer.progress(150).await;
-        outcome_of(&cluster, "member drain 3").await.unwrap();
+        outcome_of(&cluster, "member drain 3 --lower-copies").await.unwrap();
         let ledger = writer.finish().await;
 
         cluster.start(replica).await;

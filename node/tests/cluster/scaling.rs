@@ -70,12 +70,15 @@ fn one_member_grows_to_three_copies_and_survives_the_loss_of_its_disk() {
 }
 
 #[test]
-fn an_automatic_factor_follows_a_scale_in_to_one_member() {
+fn an_automatic_factor_follows_a_scale_in_to_one_member_only_with_consent() {
     simulate(async {
         let mut cluster = Cluster::of(3).await;
         let writer = Writer::start(cluster.client_of(2), "A");
         for (member, copies) in [(1, 2), (3, 1)] {
-            succeeds(&cluster, &format!("member drain {member}")).await;
+            let (code, said) = command(&cluster, &format!("member drain {member}")).await;
+            let refusal = format!("lower the number of copies from {} to {copies}", copies + 1);
+            assert!(code == 1 && said.contains(&refusal), "{said}");
+            succeeds(&cluster, &format!("member drain {member} --lower-copies")).await;
             succeeds(&cluster, &format!("member remove {member}")).await;
             cluster
                 .status_where("a removed member", |status| {
@@ -87,6 +90,19 @@ fn an_automatic_factor_follows_a_scale_in_to_one_member() {
             writer.progress(20).await;
         }
         writer.finish().await.check(&cluster.client()).await;
+    });
+}
+
+#[test]
+fn only_one_of_two_simultaneous_drains_may_take_the_spare_member() {
+    simulate(async {
+        let cluster = Cluster::of(4).await;
+        let (one, other) = tokio::join!(
+            command(&cluster, "member drain 3 --no-wait"),
+            command(&cluster, "member drain 4 --no-wait")
+        );
+        assert_eq!(one.0 + other.0, 1, "{one:?} {other:?}");
+        has_copies(&cluster, 3).await;
     });
 }
 

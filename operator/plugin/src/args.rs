@@ -63,12 +63,12 @@ pub enum Command {
     Members(ClusterArgs),
     /// Show partition counts, and the partitions that one more failure would make unavailable
     Partitions(ClusterArgs),
-    /// Move all replicas off a member; this is refused, with the reason, if the other members cannot hold them
+    /// Move all replicas off a member; this is refused, with the reason, if the other members cannot hold all copies
     #[command(after_help = "Examples:
   kubectl kotoba drain graph graph-4
   kubectl kotoba members graph              show the progress
   kubectl kotoba cancel graph graph-4       stop the drain and keep the member")]
-    Drain(MemberArgs),
+    Drain(DrainArgs),
     /// Stop draining a member, and keep it in the cluster
     Cancel(MemberArgs),
     /// Ask the operator to recreate all pods, one at a time
@@ -126,6 +126,15 @@ pub struct MemberArgs {
     pub cluster: String,
     /// Pod name or id of the member
     pub member: String,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct DrainArgs {
+    #[command(flatten)]
+    pub member: MemberArgs,
+    /// Consent to fewer copies of each partition, if the replication factor is automatic and too few members remain
+    #[arg(long)]
+    pub lower_copies: bool,
 }
 
 #[derive(Debug, clap::Args)]

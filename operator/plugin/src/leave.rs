@@ -23,7 +23,7 @@ const DEADLINE: Duration = Duration::from_secs(15);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Request {
-    Drain,
+    Drain { lower_copies: bool },
     Cancel,
 }
 
@@ -67,8 +67,11 @@ async fn login(kubernetes: &Kubernetes, cluster: &KotobaCluster) -> Result<Crede
 async fn send(channel: Channel, login: Credentials, member_id: u64, request: Request) -> Result<MemberProgress, Error> {
     let mut client = AdminServiceClient::new(login.over(channel));
     let progress = match request {
-        Request::Drain => client
-            .drain(DrainRequest { member_id })
+        Request::Drain { lower_copies } => client
+            .drain(DrainRequest {
+                member_id,
+                lower_copies,
+            })
             .await
             .map(|answer| answer.into_inner().progress),
         Request::Cancel => {

@@ -7,9 +7,9 @@ use clap_complete::Shell;
 use k8s_openapi::jiff::Timestamp;
 use kotoba_operator::crd::KotobaCluster;
 
-use crate::args::{Args, Command, Format, MemberArgs};
+use crate::args::{Args, Command, DrainArgs, Format, MemberArgs};
 use crate::error::Error;
-use crate::explain::{Finding, explain};
+use crate::explain::{self, Finding};
 use crate::leave::{self, Request};
 use crate::resource::{Kubernetes, connect};
 use crate::{backups, console, kubectl, output, report, requests, restore, show, table};
@@ -30,7 +30,9 @@ pub async fn run(args: Args, out: &mut impl Write) -> Result<(), Error> {
             let cluster = kubernetes.cluster(&typed.cluster).await?;
             Ok(output::pairs(out, format, &show::partitions(&cluster))?)
         }
-        Command::Drain(typed) => ask(out, format, &kubernetes, &typed, Request::Drain).await,
+        Command::Drain(DrainArgs { member, lower_copies }) => {
+            ask(out, format, &kubernetes, &member, Request::Drain { lower_copies }).await
+        }
         Command::Cancel(typed) => ask(out, format, &kubernetes, &typed, Request::Cancel).await,
         Command::Restart(typed) => {
             kubernetes.ask_for_restart(&typed.cluster, now()).await?;
@@ -40,10 +42,7 @@ pub async fn run(args: Args, out: &mut impl Write) -> Result<(), Error> {
             );
             say(out, format, says)
         }
-        Command::Explain(typed) => {
-            let cluster = kubernetes.cluster(&typed.cluster).await?;
-            findings(out, format, &explain(&cluster, &kubernetes.told(&typed.cluster).await))
-        }
+        Command::Explain(typed) => findings(out, format, &explain::cluster(&kubernetes, &typed.cluster).await?),
         Command::Logs(_) if format == Format::Json => Err(Error::Refused(
             "logs are printed as they were written: set spec.config.logFormat instead of --output".to_owned(),
         )),

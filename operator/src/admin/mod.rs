@@ -166,10 +166,10 @@ impl Admin {
         .await
     }
 
-    pub async fn drain(&self, target: &Target, member_id: u64) -> Result<v1::DrainResponse, CallError> {
+    pub async fn drain(&self, target: &Target, request: v1::DrainRequest) -> Result<v1::DrainResponse, CallError> {
         call(self, target, Port::Peer, async |channel| {
             let mut client = v1::admin_service_client::AdminServiceClient::new(channel);
-            client.drain(v1::DrainRequest { member_id }).await
+            client.drain(request).await
         })
         .await
     }

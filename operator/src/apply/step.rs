@@ -208,7 +208,11 @@ async fn drain(admin: &Admin, name: &ClusterName, observed: &Observed, step: &Me
         Err(process) => return no_target(name, step.through, &process),
     };
     let (slot, member_id) = (step.slot, step.member_id);
-    match admin.drain(&target, member_id).await {
+    let request = kotoba_proto::v1::DrainRequest {
+        member_id,
+        lower_copies: step.may_lower_copies,
+    };
+    match admin.drain(&target, request).await {
         Ok(_) => StepOutcome::Done(Done::DrainStarted { slot, member_id }),
         Err(error) if error.is_refusal() => {
             StepOutcome::Refused(format!("the database does not drain {}: {error}", name.pod(slot)))

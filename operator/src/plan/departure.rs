@@ -84,6 +84,7 @@ pub(super) fn take_out(
         through: catalogue.answered_by,
         slot,
         member_id: member.id,
+        may_lower_copies: cluster.replicas < catalogue.replication_factor,
     };
     match member.state {
         MemberState::Draining if member.drained => Next::step(activity, Step::Remove(step)),
@@ -133,6 +134,7 @@ pub(super) fn keep(
         through: catalogue.answered_by,
         slot,
         member_id: member.id,
+        may_lower_copies: false,
     };
     Some(Next::step(Activity::ScalingIn, Step::CancelDrain(step)))
 }

@@ -189,6 +189,8 @@ pub struct MemberStep {
     pub through: u32,
     pub slot: u32,
     pub member_id: u64,
+    /// True if `spec.replicas` is below the number of copies. Only that consents to a drain that lowers it.
+    pub may_lower_copies: bool,
 }
 
 /// A claim as it was seen; one that has changed since is not deleted.

@@ -9,7 +9,7 @@ use kotoba_proto::v1::{MemberProgress, MemberState};
 use kotoba_proto::{ClusterError, KotobaCluster};
 use tokio::time::sleep;
 
-use super::LeavingArgs;
+use super::{DrainArgs, LeavingArgs};
 use crate::admin::Admin;
 use kotoba_terminal::output::{Output, Record};
 use kotoba_terminal::progress::Bar;
@@ -21,16 +21,17 @@ const ASK_EVERY: Duration = Duration::from_millis(500);
 const FAILURES_BORNE: u32 = 20;
 
 enum Request {
-    Drain,
+    Drain { lower_copies: bool },
     Remove,
 }
 
 pub(super) async fn drain(
-    args: &LeavingArgs,
+    args: &DrainArgs,
     client: &ClientArgs,
     output: &mut Output<impl Write>,
 ) -> Result<(), CliError> {
-    follow(&Request::Drain, args, client, output).await
+    let lower_copies = args.lower_copies;
+    follow(&Request::Drain { lower_copies }, &args.leaving, client, output).await
 }
 
 pub(super) async fn remove(
@@ -79,14 +80,14 @@ impl Request {
     async fn ask(&self, cluster: &KotobaCluster, member: u64, client: &ClientArgs) -> Result<MemberProgress, CliError> {
         let admin = admin(cluster, client).await?;
         Ok(match self {
-            Request::Drain => admin.drain(member).await?,
+            Request::Drain { lower_copies } => admin.drain(member, *lower_copies).await?,
             Request::Remove => admin.remove_member(member).await?,
         })
     }
 
     fn is_done(&self, progress: &MemberProgress) -> bool {
         match self {
-            Request::Drain => progress.drained,
+            Request::Drain { .. } => progress.drained,
             Request::Remove => progress.state() == MemberState::Removed,
         }
     }
@@ -137,6 +138,8 @@ fn record(progress: &MemberProgress) -> Record {
 mod tests {
     use super::*;
 
+    const DRAIN: Request = Request::Drain { lower_copies: false };
+
     #[test]
     fn a_drain_is_done_when_nothing_is_left_and_a_removal_when_the_member_is_gone() {
         let mut progress = MemberProgress {
@@ -146,13 +149,13 @@ mod tests {
             waiting_for: "2 replicas are left".into(),
             ..MemberProgress::default()
         };
-        assert!(!Request::Drain.is_done(&progress));
+        assert!(!DRAIN.is_done(&progress));
         assert_eq!(
             line(&progress),
             "member 4 is draining, 2 replicas and 0 leaders left: 2 replicas are left"
         );
         progress.drained = true;
-        assert!(Request::Drain.is_done(&progress) && !Request::Remove.is_done(&progress));
+        assert!(DRAIN.is_done(&progress) && !Request::Remove.is_done(&progress));
         progress.state = MemberState::Removed.into();
         assert!(Request::Remove.is_done(&progress));
     }

@@ -35,6 +35,8 @@ const PLAN_ATTEMPTS: usize = 3;
 #[derive(Clone)]
 pub struct AdminEndpoint {
     pub process: Arc<Process>,
+    /// Drains begin one at a time, so that each is checked against the effect of the one before.
+    pub drains: tokio::sync::Mutex<()>,
 }
 
 #[tonic::async_trait]
@@ -172,7 +174,12 @@ impl AdminService for AdminEndpoint {
     }
 
     async fn drain(&self, request: Request<DrainRequest>) -> Result<Response<DrainResponse>, Status> {
-        let (running, member) = self.about(request.into_inner().member_id)?;
+        let request = request.into_inner();
+        let (running, member) = self.about(request.member_id)?;
+        let _turn = self.drains.lock().await;
+        if !request.lower_copies {
+            leaving::check_copies_stay(&running, member).await?;
+        }
         let then_remove = false;
         leaving::propose(&running, &Command::Drain { member, then_remove }).await?;
         let progress = Some(leaving::progress(&running, member).await?);

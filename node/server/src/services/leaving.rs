@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use kotoba_proto::error::status;
 use kotoba_proto::v1::error_detail::Kind;
-use kotoba_proto::v1::{MemberProgress, MemberStatus};
+use kotoba_proto::v1::{MemberHealth, MemberProgress, MemberState, MemberStatus};
 use kotoba_state::ids::MemberId;
 use kotoba_state::meta::{Answer, Command};
 use tonic::Status;
@@ -24,6 +24,40 @@ pub async fn propose(running: &MemberRuntime, command: &Command) -> Result<(), S
         Ok(other) => Err(Status::internal(format!("{command:?} was answered {other:?}"))),
         Err(error) => Err(status(Kind::NoLeader, error.to_string())),
     }
+}
+
+/// Fails if the drain of a member may lower an automatic replication factor. The local catalogue may lack another drain, so
+/// this asks the leader.
+pub async fn check_copies_stay(running: &Arc<MemberRuntime>, id: MemberId) -> Result<(), Status> {
+    let seen = cluster_status::gather(running).await;
+    if !seen.linearizable {
+        return Err(status(Kind::NoLeader, "no leader of the meta group answers"));
+    }
+    let factor = seen
+        .membership
+        .as_ref()
+        .map_or(0, |stats| stats.replication_factor as usize);
+    let may_fall = seen
+        .scale
+        .as_ref()
+        .is_some_and(|scale| scale.is_replication_factor_automatic)
+        && seen.regions.is_empty();
+    let active = seen
+        .members
+        .iter()
+        .filter(|member| member.state() == MemberState::Active);
+    let (leaving, staying): (Vec<_>, Vec<_>) = active.clone().partition(|member| member.id == id.0);
+    // While a member has failed, the factor stays, and the catalogue itself refuses such a drain.
+    let has_failure = active.clone().any(|member| member.health() == MemberHealth::Failed);
+    if !may_fall || has_failure || leaving.is_empty() || !(1..factor).contains(&staying.len()) {
+        return Ok(());
+    }
+    let reason = format!(
+        "draining member {id} would lower the number of copies from {factor} to {}: add a member first, or consent with \
+         --lower-copies",
+        staying.len()
+    );
+    Err(status(Kind::Refused, reason))
 }
 
 fn kind_of_refusal(running: &MemberRuntime, command: &Command) -> Kind {

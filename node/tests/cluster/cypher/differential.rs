@@ -86,7 +86,13 @@ fn compare_while_partitions_move(state_cache_bytes: usize) {
 /// Moves all replicas off a member, and then some replicas back to it.
 async fn empty_and_refill(cluster: &Cluster, member_id: u64) {
     until("a drained member", || async {
-        let answer = cluster.admin(1).drain(DrainRequest { member_id }).await;
+        let answer = cluster
+            .admin(1)
+            .drain(DrainRequest {
+                member_id,
+                lower_copies: true,
+            })
+            .await;
         match answer.map(|answer| answer.into_inner().progress) {
             Ok(Some(progress)) if progress.drained => Ok(()),
             other => Err(other),

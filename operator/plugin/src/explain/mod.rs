@@ -11,7 +11,9 @@ use kotoba_operator::plan::Predicate;
 use kotoba_operator::reclaim::wants_deletion;
 use kotoba_operator::status::{NOT_CONFIGURED, OPEN_ON_REQUEST, REFUSED, SHARED_NODE, TOO_FEW_COPIES};
 
+use crate::error::Error;
 use crate::output::word;
+use crate::resource::Kubernetes;
 
 /// Warnings that are repeated here; the newest say the most.
 const WARNINGS_LIMIT: usize = 5;
@@ -40,6 +42,11 @@ pub struct Told {
 pub struct Finding {
     pub says: String,
     pub to_do: Option<String>,
+}
+
+/// Reads a cluster and its events, and explains them.
+pub(crate) async fn cluster(kubernetes: &Kubernetes, name: &str) -> Result<Vec<Finding>, Error> {
+    Ok(explain(&kubernetes.cluster(name).await?, &kubernetes.told(name).await))
 }
 
 impl Finding {

@@ -144,9 +144,14 @@ async fn at_the_other_end(member: &Member) -> Channel {
 async fn a_member_is_asked_over_one_forwarded_stream() {
     let member = Member::default();
     let channel = at_the_other_end(&member).await;
-    let progress = send(channel.clone(), Credentials::default(), 7, Request::Drain)
-        .await
-        .unwrap();
+    let progress = send(
+        channel.clone(),
+        Credentials::default(),
+        7,
+        Request::Drain { lower_copies: false },
+    )
+    .await
+    .unwrap();
     assert_eq!((progress.member_id, progress.replicas), (7, 16));
     send(channel, Credentials::default(), 7, Request::Cancel).await.unwrap();
     assert_eq!(*member.cancelled.lock().unwrap(), [7]);
@@ -155,9 +160,14 @@ async fn a_member_is_asked_over_one_forwarded_stream() {
 #[tokio::test]
 async fn a_refusal_comes_with_its_reason() {
     let channel = at_the_other_end(&Member::default()).await;
-    let refused = send(channel, Credentials::default(), 8, Request::Drain)
-        .await
-        .unwrap_err()
-        .to_string();
+    let refused = send(
+        channel,
+        Credentials::default(),
+        8,
+        Request::Drain { lower_copies: false },
+    )
+    .await
+    .unwrap_err()
+    .to_string();
     assert_eq!(refused, "refused: two members cannot hold three replicas");
 }

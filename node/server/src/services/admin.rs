@@ -36,7 +36,7 @@ const PLAN_ATTEMPTS: usize = 3;
 pub struct AdminEndpoint {
     pub process: Arc<Process>,
     /// Drains begin one at a time, so that each is checked against the effect of the one before.
-    pub drains: tokio::sync::Mutex<()>,
+    pub drains: Arc<tokio::sync::Mutex<()>>,
 }
 
 #[tonic::async_trait]

@@ -96,7 +96,7 @@ pub async fn serve_peers(
         .max_encoding_message_size(MAX_MESSAGE_BYTES);
     let admin = AdminServiceServer::new(AdminEndpoint {
         process: process.clone(),
-        drains: Default::default(),
+        drains: Arc::default(),
     });
     let raft = LateRaftService::new(process.clone());
     let peer = authorized(&authorizer, peer);

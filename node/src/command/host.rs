@@ -1,6 +1,7 @@
 //! What `kotoba backup` needs of a member: reading the disk of one that has stopped, and starting one for a drill.
 
-use std::fs::{self, File, TryLockError};
+use std::fs::{self, DirEntry, File, TryLockError};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -104,17 +105,20 @@ async fn read_disks(directories: &[PathBuf], scratch: &Path) -> Result<Disks, St
 }
 
 /// Also the lock that keeps its member from starting; a copy of a directory may have none.
-fn stopped_member(directory: &Path) -> Result<(Assignment, Option<File>), String> {
+pub(super) fn stopped_member(directory: &Path) -> Result<(Assignment, Option<File>), String> {
     let (place, lock) = (directory.display(), File::open(directory.join("lock")).ok());
     if let Some(Err(TryLockError::WouldBlock)) = lock.as_ref().map(File::try_lock_shared) {
         return Err(format!(
             "a member runs on {place}: stop it first, or back up its cluster without --from-disk"
         ));
     }
+    let empty = || format!("{place} is an empty disk that belongs to no cluster: leave it out");
+    let is_of_file_system = |entry: io::Result<DirEntry>| entry.is_ok_and(|entry| entry.file_name() == "lost+found");
+    if fs::read_dir(directory).is_ok_and(|mut entries| entries.all(is_of_file_system)) {
+        return Err(empty());
+    }
     let identity = Identity::read(directory)
         .map_err(|error| format!("{}; is {place} the data directory of a member?", error_chain(&error)))?;
-    let assignment = identity
-        .assignment()
-        .ok_or_else(|| format!("{place} is an empty disk that belongs to no cluster: leave it out"))?;
+    let assignment = identity.assignment().ok_or_else(empty)?;
     Ok((assignment.clone(), lock))
 }

@@ -4,6 +4,7 @@ mod completion;
 mod config;
 mod container;
 mod dev;
+mod disk;
 mod first_member;
 mod host;
 mod logging;
@@ -52,6 +53,8 @@ pub enum Command {
     Container(Box<container::ContainerArgs>),
     #[command(flatten)]
     Client(Box<kotoba_cli::Command>),
+    #[command(subcommand)]
+    Disk(disk::DiskCommand),
     Config(config::ConfigArgs),
     Completion(completion::CompletionArgs),
 }
@@ -94,6 +97,7 @@ impl Command {
             Command::Dev(args) => dev::run(*args).await,
             Command::Container(args) => container::run(*args).await,
             Command::Client(command) => command.run(client, &host::ThisProgram, output).await,
+            Command::Disk(command) => disk::run(command).await,
             Command::Config(args) => config::run(args, output),
             Command::Completion(args) => completion::run(args),
         }
@@ -102,7 +106,7 @@ impl Command {
     /// The files of these commands hold the graph and the hashes of passwords, so no other account may read them.
     fn stores_the_graph(&self) -> bool {
         match self {
-            Command::Serve(_) | Command::Dev(_) | Command::Container(_) => true,
+            Command::Serve(_) | Command::Dev(_) | Command::Container(_) | Command::Disk(_) => true,
             Command::Client(command) => matches!(
                 **command,
                 kotoba_cli::Command::Backup(_)

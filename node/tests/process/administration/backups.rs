@@ -6,6 +6,7 @@ use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
 use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;
+use std::process::Stdio;
 
 use kotoba_harness::wait::run;
 use serde_json::{Value, json};
@@ -249,5 +250,47 @@ fn an_admin_saves_and_restores_users_and_replaces_none() {
             "backup create rescue --from-disk data --with-users -o json",
         ));
         assert!(rescued.contains(r#""users":5"#), "{rescued}");
+    });
+}
+
+#[test]
+fn the_disk_of_a_stopped_member_is_copied_only_with_a_certificate_of_its_cluster() {
+    run(async {
+        let site = Site::open().await;
+        site.log_in("admin").query("UNWIND range(1, 500) AS n CREATE ({n: n})");
+        for folder in ["own", "other"] {
+            site.succeeds(&format!("cert ca {folder}-ca"));
+            site.succeeds(&format!("cert member {folder}-ca {folder}"));
+        }
+        let command = |line: &str| command_in(site.folder.path(), line);
+        fs::create_dir(site.path("empty")).unwrap();
+        for (directory, refusal) in [("data", "stop it first"), ("empty", "is an empty disk")] {
+            fails(
+                command(&format!("disk serve {directory} --address 127.0.0.1:0 --tls-dir own")),
+                refusal,
+            );
+        }
+        site.member.stop().await;
+
+        let mut serve = command("disk serve data --address 127.0.0.1:0 --tls-dir own");
+        let mut server = serve.stderr(Stdio::piped()).spawn().unwrap();
+        let mut said = BufReader::new(server.stderr.take().unwrap()).lines();
+        let announcement = said.next().unwrap().unwrap();
+        let address = announcement.rsplit(' ').next().unwrap();
+        let copy = |tls: &str| {
+            command(&format!("disk copy {address} disks/copy --tls-dir {tls}"))
+                .output()
+                .unwrap()
+        };
+        let outcomes = ["other", "own", "own"].map(copy);
+        server.kill().unwrap();
+        server.wait().unwrap();
+        assert_eq!(
+            outcomes.each_ref().map(|own| own.status.success()),
+            [false, true, false],
+            "{outcomes:?}"
+        );
+        let rescued = succeeds(command("backup create rescue --from-disk disks/copy -o json"));
+        assert!(rescued.contains(r#""nodes":500"#), "{rescued}");
     });
 }

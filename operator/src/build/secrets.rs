@@ -1,7 +1,7 @@
 //! The Secrets that a pass writes. Unlike the other objects they are never the same twice: keys and passwords are drawn here.
 //!
-//! The resource and the claims of its disks all own them. Kubernetes deletes an object when its last owner is gone, so the CA
-//! and the passwords live as long as the data that they open.
+//! They have no owner. A backup outlives the resource and its disks, and applications need the same CA and passwords for the
+//! cluster that is restored from it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,8 +23,6 @@ use crate::validate::ValidatedCluster;
 
 /// 190 bits.
 const PASSWORD_LENGTH: usize = 32;
-
-const CLAIM_KIND: &str = "PersistentVolumeClaim";
 
 pub const TLS_TYPE: &str = "kubernetes.io/tls";
 
@@ -198,19 +196,15 @@ impl Builder<'_> {
         };
         let seen = self.observed.secrets.found.get(name);
         secret.metadata.resource_version = seen.map(|seen| seen.version.clone());
-        secret.metadata.owner_references = Some(self.owners(seen));
+        secret.metadata.owner_references = seen.map(foreign_owners).filter(|owners| !owners.is_empty());
         self.built.secrets.push_mut(secret)
     }
 
-    /// Gives the Secrets that the operator made their owners, and takes those from a password that a user has replaced.
+    /// Removes the owners that earlier releases gave to the generated Secrets, and adds `spec.commonMetadata`.
     fn change_owners(&mut self) {
-        for (name, seen) in &self.observed.secrets.found {
-            let is_ours = |owner: &OwnerReference| owner.kind == CLAIM_KIND || owner.kind == self.cluster.owner.kind;
-            let owners = match seen.origin {
-                Origin::User => continue,
-                Origin::Operator => self.owners(Some(seen)),
-                Origin::Replaced => seen.owners.iter().filter(|owner| !is_ours(owner)).cloned().collect(),
-            };
+        let found = self.observed.secrets.found.iter();
+        for (name, seen) in found.filter(|(_, seen)| seen.origin != Origin::User) {
+            let owners = foreign_owners(seen);
             let is_written = |secret: &Secret| secret.metadata.name.as_ref() == Some(name);
             let metadata = self.cluster.common_metadata.clone();
             let is_current = owners == seen.owners && seen.metadata.contains(&metadata);
@@ -224,35 +218,16 @@ impl Builder<'_> {
             }
         }
     }
+}
 
-    /// Returns the owners that a Secret has, with this cluster and its claims. Another cluster may use the Secret too.
-    ///
-    /// None of ours is a controller, because External Secrets does not take over a Secret that has one.
-    fn owners(&self, seen: Option<&SeenSecret>) -> Vec<OwnerReference> {
-        let cluster = OwnerReference {
-            controller: None,
-            block_owner_deletion: None,
-            ..self.cluster.owner.clone()
-        };
-        let claims = self.observed.slots.iter().filter_map(|(slot, seen)| {
-            let claim = seen.claim.as_ref().filter(|claim| !claim.deleting)?;
-            Some(OwnerReference {
-                api_version: "v1".to_owned(),
-                kind: CLAIM_KIND.to_owned(),
-                name: self.cluster.name.claim(*slot),
-                uid: claim.uid.clone(),
-                ..OwnerReference::default()
-            })
-        });
-        let mut owners = seen.map_or_else(Vec::new, |seen| seen.owners.clone());
-        for wanted in std::iter::once(cluster).chain(claims) {
-            match owners.iter_mut().find(|owner| owner.uid == wanted.uid) {
-                Some(owner) => *owner = wanted,
-                None => owners.push(wanted),
-            }
-        }
-        owners
-    }
+/// Returns the owners of a Secret that another program has set.
+pub fn foreign_owners(seen: &SeenSecret) -> Vec<OwnerReference> {
+    const OWN_KINDS: [&str; 3] = ["KotobaCluster", "KotobaUser", "PersistentVolumeClaim"];
+    let owners = seen
+        .owners
+        .iter()
+        .filter(|owner| !OWN_KINDS.contains(&owner.kind.as_str()));
+    owners.cloned().collect()
 }
 
 /// Puts a new certificate into the data of a Secret, unless the present one is still good.

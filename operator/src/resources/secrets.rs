@@ -13,14 +13,14 @@ use super::cluster::Reached;
 use super::kinds::Managed;
 use super::{DEFAULT_DATABASE, PENDING, verdict_of};
 use crate::apply::{set_owners, write_secret};
-use crate::build::secrets::{Data, NewOwners, TLS_TYPE, new_password, renew_certificate};
+use crate::build::secrets::{Data, NewOwners, TLS_TYPE, foreign_owners, new_password, renew_certificate};
 use crate::build::with;
 use crate::crd::{KotobaUser, Metadata};
 use crate::names::{
     BOLT_PORT, CLIENT_PORT, GENERATED_ANNOTATION, MANAGED_BY_LABEL, OPERATOR, PASSWORD_KEY, SOURCE_OF_RESOURCES,
     USER_LABEL,
 };
-use crate::observe::{Origin, SeenSecret, password_digest, read_secret, seen_secret};
+use crate::observe::{SeenSecret, password_digest, read_secret, seen_secret};
 use crate::plan::{GENERATED, SECRET_AWAITED_FOR, is_usable_password, password_problem};
 use crate::reconcile::still_leading;
 use crate::status::Verdict;
@@ -74,9 +74,9 @@ pub(super) async fn keep_password(
         None => new_password(),
     };
     if secret.seen.as_ref().is_none_or(|seen| seen.is_own) {
-        let owners = secret.owners_of_password();
+        // Without an owner, the password survives if its resource is pruned and applied again, or if the cluster is restored.
         secret
-            .write("Opaque", password_data(&secret, user, &text), owners)
+            .write("Opaque", password_data(&secret, user, &text), Vec::new())
             .await?;
     }
     let seen = secret.seen.unwrap_or_default();
@@ -181,17 +181,6 @@ impl<'a> UserSecret<'a> {
         })
     }
 
-    /// A generated password lives as long as the data that it opens, so it survives if its resource is pruned and applied again.
-    ///
-    /// It has no owner if a person has replaced it, or if the cluster is in another namespace.
-    fn owners_of_password(&self) -> Vec<OwnerReference> {
-        let is_replaced = self.seen.as_ref().is_some_and(|seen| seen.origin == Origin::Replaced);
-        let certificates = self.cluster.secrets.own(&self.cluster.spec.name.certificates_secret());
-        let owners = certificates.iter().flat_map(|secret| &secret.owners);
-        let kept = owners.filter(|owner| is_set_by_operator(owner) && !is_replaced && !self.resource.is_guest());
-        kept.cloned().collect()
-    }
-
     async fn write(&mut self, type_: &str, data: Data, mut owners: Vec<OwnerReference>) -> Result<(), Verdict> {
         let context = self.cluster.context;
         let common = &self.cluster.spec.common_metadata;
@@ -206,7 +195,7 @@ impl<'a> UserSecret<'a> {
         let Some(seen) = &self.seen else {
             return Ok(());
         };
-        owners.extend(seen.owners.iter().filter(|owner| !is_set_by_operator(owner)).cloned());
+        owners.extend(foreign_owners(seen));
         if owners != seen.owners {
             still_leading(context).map_err(verdict_of)?;
             let change = NewOwners {
@@ -253,8 +242,4 @@ impl<'a> UserSecret<'a> {
             ..Secret::default()
         }
     }
-}
-
-fn is_set_by_operator(owner: &OwnerReference) -> bool {
-    ["KotobaUser", "KotobaCluster", "PersistentVolumeClaim"].contains(&owner.kind.as_str())
 }

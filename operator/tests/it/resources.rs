@@ -395,13 +395,13 @@ async fn a_deletion_that_the_watch_has_not_brought_yet_waits_and_one_that_it_has
 }
 
 #[tokio::test]
-async fn a_generated_password_lives_as_long_as_the_volumes_unless_a_person_has_replaced_it() {
+async fn a_generated_password_outlives_its_resource_and_can_be_replaced() {
     let world = closed().await;
     let owners = |name| world.object("secrets", name)["metadata"]["ownerReferences"].clone();
     world.apply(USERS, "app", json!({ "passwordSecret": "app" }));
     world.pass_over_resources().await;
     let password = password_of(&world, "app");
-    assert_eq!(owners("app"), owners("g-certificates"));
+    assert!(owners("app").is_null());
     world.api.store().delete(USERS, "app");
     world.pass_over_resources().await;
     world.apply(USERS, "app", json!({ "passwordSecret": "app" }));
@@ -413,7 +413,6 @@ async fn a_generated_password_lives_as_long_as_the_volumes_unless_a_person_has_r
     world.api.store().edit("secrets", "app", replace);
     world.pass_over_resources().await;
     assert_eq!(password_of(&world, "app").unwrap(), "chosen by a person");
-    assert_eq!(owners("app"), json!([]));
 }
 
 #[tokio::test]

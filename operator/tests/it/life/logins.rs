@@ -100,10 +100,9 @@ async fn a_password_that_is_applied_over_a_generated_one_is_used_and_outlives_th
     let mut world = running(spec).await;
     world.api.store().edit("secrets", "g-admin", |secret| {
         assert_eq!(secret["type"], "Opaque", "the type of a Secret cannot be changed");
-        let owners = secret["metadata"]["ownerReferences"].as_array().unwrap();
         assert!(
-            owners.iter().all(|owner| owner["controller"] != true),
-            "External Secrets refuses it"
+            secret["metadata"]["ownerReferences"].is_null(),
+            "External Secrets refuses one with an owner"
         );
         secret["data"]["password"] = json!("bG9uZyBlbm91Z2g=");
     });

@@ -57,24 +57,23 @@ async fn an_object_with_the_label_but_with_another_owner_is_not_adopted() {
 }
 
 #[tokio::test]
-async fn the_ca_and_the_passwords_live_as_long_as_the_disks() {
-    let mut world = running(with_users()).await;
+async fn the_ca_and_the_passwords_outlive_the_cluster_and_its_disks() {
+    let mut spec = with_users();
+    spec["storage"] = json!({ "reclaim": { "onClusterDelete": "Delete" } });
+    let mut world = running(spec).await;
     let before = SECRETS.map(|name| world.secret(name));
-    world.delete_cluster();
-    world.put_cluster(with_users());
-    world.run_until_ready().await;
-    assert!(SECRETS.map(|name| world.secret(name)) == before, "the Secrets are new");
     assert_eq!(password_of(&world, "admin").as_ref(), before[2].get("password"));
-
-    world.edit_spec(|spec| spec["storage"] = json!({ "reclaim": { "onClusterDelete": "Delete" } }));
     world.pass().await.unwrap();
     let gone = world.delete_cluster();
     world.hear_of_deletion(&gone).await;
-    assert_eq!(uids(&world, "secrets").len(), 0);
+    assert_eq!(uids(&world, "persistentvolumeclaims").len(), 0);
+    world.put_cluster(with_users());
+    settle(&mut world).await;
+    assert!(SECRETS.map(|name| world.secret(name)) == before, "the Secrets are new");
 }
 
 #[tokio::test]
-async fn secrets_that_an_earlier_operator_made_come_to_live_as_long_as_the_disks() {
+async fn secrets_that_an_earlier_operator_made_lose_their_owners() {
     let mut world = running(with_users()).await;
     let owners = world.object("statefulsets", "g")["metadata"]["ownerReferences"].clone();
     for name in SECRETS {

@@ -51,6 +51,8 @@ pub const NODE_POOL_LABEL: &str = "karpenter.sh/nodepool";
 pub const REMOVAL_TAINT: &str = "kotoba.dev/remove";
 /// The taints by which Karpenter and the cluster autoscaler do so.
 pub const AUTOSCALER_TAINTS: [&str; 2] = ["karpenter.sh/disrupted", "ToBeDeletedByClusterAutoscaler"];
+/// On a pod: it tolerates the taints of its node only so that its member can hand its data over.
+pub const HANDS_OVER_ANNOTATION: &str = "kotoba.dev/hands-over";
 /// On the external Service: the class that the spec named. A class without it was set by a webhook.
 pub const BALANCER_CLASS_ANNOTATION: &str = "kotoba.dev/load-balancer-class";
 /// On a cluster or its namespace: `true` makes the chart's guard refuse the deletion of that object.

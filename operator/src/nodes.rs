@@ -1,12 +1,10 @@
-//! Watches for Kubernetes nodes that are marked for removal.
-//!
-//! A drain often follows the mark at once. The disruption budget can hold it back only if a pass has seen the mark by then.
+//! Watches for Kubernetes nodes that are marked for removal or cordoned, because the disruption budget depends on both.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use futures::{Stream, StreamExt, stream};
-use k8s_openapi::api::core::v1::Node;
+use k8s_openapi::api::core::v1::{Node, Toleration};
 use kube::runtime::reflector::ObjectRef;
 use kube::runtime::{WatchStreamExt, watcher};
 use kube::{Api, ResourceExt};
@@ -19,6 +17,7 @@ use crate::run::PAUSE_FOR_OTHERS;
 
 /// Small pages keep a list of many nodes from taking much memory.
 const PAGE_ITEMS: u32 = 50;
+const CORDON_TAINT: &str = "node.kubernetes.io/unschedulable";
 
 /// The Kubernetes nodes on which each cluster had pods in its last pass.
 #[derive(Debug, Default)]
@@ -56,7 +55,23 @@ pub fn removal_taints(node: &Node) -> Vec<String> {
         .collect()
 }
 
-/// Yields the clusters that have a pod on a node whose mark has just been set or removed.
+/// Returns whether a node takes no new pods, as during a drain.
+pub fn is_cordoned(node: &Node) -> bool {
+    node.spec.as_ref().is_some_and(|spec| spec.unschedulable == Some(true))
+}
+
+/// Returns the tolerations with which a pod can start on a node that is cordoned or marked for removal.
+pub fn tolerations_of_retired_nodes() -> impl Iterator<Item = Toleration> {
+    let keys = [CORDON_TAINT, REMOVAL_TAINT].into_iter().chain(AUTOSCALER_TAINTS);
+    keys.map(|key| Toleration {
+        key: Some(key.to_owned()),
+        operator: Some("Exists".to_owned()),
+        effect: Some("NoSchedule".to_owned()),
+        ..Toleration::default()
+    })
+}
+
+/// Yields the clusters that have a pod on a node whose mark or cordon has just been set or removed.
 pub(crate) fn affected_clusters(
     context: Arc<Context>,
     namespace: Option<String>,
@@ -68,15 +83,14 @@ pub(crate) fn affected_clusters(
         let nodes = Api::<Node>::all(context.client.clone());
         watcher(nodes, config).backoff(PAUSE_FOR_OTHERS).boxed()
     };
-    let mut marked = BTreeSet::new();
+    let mut states = BTreeMap::new();
     events.flat_map(move |event| {
         let changed = match event {
-            Ok(watcher::Event::Apply(node) | watcher::Event::InitApply(node)) if !removal_taints(&node).is_empty() => {
-                marked.insert(node.name_any()).then_some(node)
+            Ok(watcher::Event::Apply(node) | watcher::Event::InitApply(node)) => {
+                let state = (!removal_taints(&node).is_empty(), is_cordoned(&node));
+                (states.insert(node.name_any(), state).unwrap_or_default() != state).then_some(node)
             }
-            Ok(watcher::Event::Apply(node) | watcher::Event::InitApply(node) | watcher::Event::Delete(node)) => {
-                marked.remove(&node.name_any()).then_some(node)
-            }
+            Ok(watcher::Event::Delete(node)) => states.remove(&node.name_any()).map(|_| node),
             Ok(watcher::Event::Init | watcher::Event::InitDone) => None,
             Err(error) => {
                 tracing::warn!(%error, "the watch of the nodes failed; it is opened again");

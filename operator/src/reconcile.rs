@@ -358,6 +358,9 @@ async fn apply(
         for pod in &plan.unprotected_pods {
             refusals.note(apply::protect_pod(client, &valid.name, pod).await)?;
         }
+        for pod in &plan.returning_pods {
+            refusals.note(apply::return_pod(client, &valid.name, pod).await)?;
+        }
         growth_refusals = grow_claims(client, &valid.name, &plan.growth).await;
         set_is_unseen = Box::pin(apply_objects(&applier, &objects, observed, &mut refusals)).await?;
         if let Some(job) = observed

@@ -30,7 +30,7 @@ pub use migration::apply_migration;
 pub use objects::{apply_objects, apply_or_delete, create, delete_job};
 pub use outcome::{Applied, Done, StepOutcome};
 pub use owners::disown_claims;
-pub use protection::protect_pod;
+pub use protection::{protect_pod, return_pod};
 pub use read_replicas::apply_read_replicas;
 pub use refusals::Refusals;
 pub use security::{apply_secrets, change_access, set_owners, write_secret};

@@ -52,7 +52,7 @@ pub struct Objects {
 pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platform: &Platform) -> Objects {
     let stateful_set = stateful_set::build(cluster, observed, plan, platform);
     let policy = || network_policy::build(cluster, platform.namespace.as_deref());
-    let budget = || disruption_budget::build(cluster, plan.budget);
+    let budget = || disruption_budget::build(cluster, &plan.budget);
     let is_locked = is_locked(observed);
     // A service that only the login protects has no endpoints before the database asks for one.
     let external = |expose: &Expose| {

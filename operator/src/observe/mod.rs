@@ -34,6 +34,7 @@ pub use owners::{is_orphan_of, owns_claims, takes_along};
 pub use read::{read_kubernetes, serving_recipe};
 pub use read_replicas::{ReadReplicaObjects, ReadSet};
 pub use secrets::{Origin, Secrets, SeenSecret, password_digest, read_secret, read_secrets, seen_secret};
+pub use volumes::{has_few_copies, is_stranded};
 
 /// What is there now.
 #[derive(Clone, Debug, Default)]
@@ -237,6 +238,7 @@ pub struct Host {
     pub state: HostState,
     /// The keys of the taints that mark it for removal.
     pub removal_taints: Vec<String>,
+    pub is_cordoned: bool,
     pub is_managed_by_karpenter: bool,
 }
 
@@ -273,6 +275,9 @@ pub struct Claim {
     pub lost_host: Option<String>,
     /// Its volume can be used only on `lost_host`.
     pub is_stranded: bool,
+    /// Its volume can be used only on one Kubernetes node. This is looked up only if that node is cordoned or may be removed, or if
+    /// the cluster has few copies.
+    pub is_local: bool,
     /// Its volume can be used only on a Kubernetes node that is marked for removal. The cause tells who has marked it.
     pub node_removal: Option<MoveCause>,
     /// The id of the cluster on its disk, if that was founded closed.

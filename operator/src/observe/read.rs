@@ -23,7 +23,7 @@ use crate::names::{
     BOOTSTRAP_ANNOTATION, CLOSED_BY_DEFAULT_ANNOTATION, ClusterName, DATA_VOLUME, DISK_ANNOTATION,
     FOUNDED_CLOSED_ANNOTATION, ISSUER_TASK, MEMBER_ANNOTATION, MOVE_ANNOTATION, NODE_POOL_LABEL, PROTECTION_ANNOTATION,
 };
-use crate::nodes::removal_taints;
+use crate::nodes::{is_cordoned, removal_taints};
 use crate::platform::Platform;
 use crate::recipe::Recipe;
 use crate::validate::ValidatedCluster;
@@ -59,9 +59,10 @@ pub async fn read_kubernetes(
     };
     let stateful_set = stateful_set.as_ref().map(of_stateful_set);
     let mut slots = slots(cluster, &pods, &claims, &hosts);
+    let has_few_copies = super::has_few_copies(cluster, &recorded);
     for pod in pods.iter().filter(|_| !platform.hides_nodes) {
         if let Some(slot) = name.slot_of(&pod.name_any()).and_then(|slot| slots.get_mut(&slot)) {
-            Box::pin(super::volumes::locate(client, pod, &claims, slot)).await?;
+            Box::pin(super::volumes::locate(client, pod, &claims, slot, has_few_copies)).await?;
         }
     }
     Box::pin(super::unbound::explain(client, name, &mut slots)).await;
@@ -192,6 +193,7 @@ pub(super) fn hosts_by_pods(pods: &[KubePod], topology: &Topology) -> BTreeMap<S
             zone: topology.zone_of(pod.labels()),
             state: HostState::Ready,
             removal_taints: Vec::new(),
+            is_cordoned: false,
             is_managed_by_karpenter: false,
         })
     };
@@ -210,6 +212,7 @@ fn of_node(name: &str, node: Option<&Node>, topology: &Topology) -> Host {
         name: name.to_owned(),
         zone: node.map(|node| topology.zone_of(node.labels())).unwrap_or_default(),
         removal_taints: node.map(removal_taints).unwrap_or_default(),
+        is_cordoned: node.is_some_and(is_cordoned),
         is_managed_by_karpenter: node.is_some_and(|node| node.labels().contains_key(NODE_POOL_LABEL)),
         state: node.map_or(HostState::Gone, |node| {
             state_of_node(node, ready.map(|condition| condition.status.as_str()))
@@ -309,6 +312,7 @@ pub(super) fn of_claim(
             .filter(|host| host.state == HostState::Gone)
             .map(|host| host.name.clone()),
         is_stranded: false,
+        is_local: false,
         node_removal: None,
         founded_closed: claim.annotations().get(FOUNDED_CLOSED_ANNOTATION).cloned(),
         bootstrapped: claim.annotations().get(BOOTSTRAP_ANNOTATION).cloned(),

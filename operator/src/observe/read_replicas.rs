@@ -97,7 +97,7 @@ pub(super) async fn read(
     }
     for pod in pods.iter().filter(|_| !platform.hides_nodes) {
         let slot = objects.slots.entry(pod.name_any()).or_default();
-        Box::pin(super::volumes::locate(client, pod, &claims, slot)).await?;
+        Box::pin(super::volumes::locate(client, pod, &claims, slot, false)).await?;
     }
     Ok(objects)
 }

@@ -10,21 +10,23 @@ use kube::{Client, ResourceExt};
 use super::api::{Error, get_error};
 use super::read::SELECTED_NODE;
 use super::{HostState, MoveCause, Observed, Slot};
-use crate::names::{DATA_VOLUME, DO_NOT_DISRUPT_ANNOTATION, REMOVAL_TAINT};
+use crate::crd::KotobaClusterStatus;
+use crate::names::{DATA_VOLUME, DO_NOT_DISRUPT_ANNOTATION, HANDS_OVER_ANNOTATION, REMOVAL_TAINT};
 use crate::nodes::removal_taints;
-use crate::validate::ValidatedCluster;
+use crate::validate::{SAFE_COPIES, ValidatedCluster};
 
 const HOSTNAME_LABEL: &str = "kubernetes.io/hostname";
 const DEFAULT_CLASS_ANNOTATION: &str = "storageclass.kubernetes.io/is-default-class";
 
 /// Notes on a slot whether its pod and its volume have to leave their Kubernetes node, have lost it, or may lose it.
 ///
-/// A pod on an ordinary node costs no request. Nothing is noted if the operator lacks a right.
+/// A pod on an ordinary node costs no request, unless its cluster has few copies. Nothing is noted if the operator lacks a right.
 pub(super) async fn locate(
     client: &Client,
     pod: &KubePod,
     claims: &[PersistentVolumeClaim],
     slot: &mut Slot,
+    has_few_copies: bool,
 ) -> Result<(), Error> {
     let claim_name = format!("{DATA_VOLUME}-{}", pod.name_any());
     let found = claims.iter().find(|claim| claim.name_any() == claim_name);
@@ -36,7 +38,8 @@ pub(super) async fn locate(
     let removal = host.and_then(|host| removal_cause(pod, &host.removal_taints));
     let may_be_disrupted = host.is_some_and(|host| host.is_managed_by_karpenter)
         && !pod.annotations().contains_key(DO_NOT_DISRUPT_ANNOTATION);
-    if (has_host && removal.is_none() && !may_be_disrupted) || !claim.bound || claim.deleting {
+    let is_ordinary = host.is_some_and(|host| !host.is_cordoned) && removal.is_none() && !may_be_disrupted;
+    if (is_ordinary && !has_few_copies) || !claim.bound || claim.deleting {
         return Ok(());
     }
     let Some(volume) = unless_refused(read_volume(client, kube_claim).await)?.flatten() else {
@@ -46,6 +49,7 @@ pub(super) async fn locate(
         seen_pod.must_leave_node = removal.is_some();
         return Ok(());
     };
+    claim.is_local = true;
     if has_host {
         seen_pod.lacks_protection = may_be_disrupted;
         claim.node_removal = removal;
@@ -62,6 +66,30 @@ pub(super) async fn locate(
     Ok(())
 }
 
+/// Returns whether a partition may stop or be lost with one member, now or as soon as the spec is carried out.
+pub fn has_few_copies(cluster: &ValidatedCluster, recorded: &KotobaClusterStatus) -> bool {
+    let present = recorded
+        .partitions
+        .as_ref()
+        .and_then(|partitions| partitions.replication_factor);
+    let present = present.and_then(|factor| u32::try_from(factor).ok());
+    let wanted = Some(cluster.replication_factor).filter(|factor| *factor > 0);
+    let mut counts = [cluster.replicas].into_iter().chain(present.or(wanted));
+    counts.any(|count| count < SAFE_COPIES)
+}
+
+/// Returns whether the volume of a claim is tied to a Kubernetes node that is gone. Without the rights to tell, it is not.
+pub async fn is_stranded(client: &Client, claim: &PersistentVolumeClaim) -> Result<bool, Error> {
+    let volume = unless_refused(read_volume(client, claim).await)?.flatten();
+    let Some((label, node_name)) = volume.as_ref().and_then(|volume| tied_node(volume, claim)) else {
+        return Ok(false);
+    };
+    Ok(matches!(
+        unless_refused(find_node(client, label, node_name).await)?,
+        Some(None)
+    ))
+}
+
 /// Returns why a pod must leave its node. A pod that tolerates the taint could be scheduled there again, so it stays.
 fn removal_cause(pod: &KubePod, taints: &[String]) -> Option<MoveCause> {
     let is_tolerated = |taint: &str| {
@@ -75,7 +103,8 @@ fn removal_cause(pod: &KubePod, taints: &[String]) -> Option<MoveCause> {
                     .is_none_or(|key| key.is_empty() || key == taint)
         })
     };
-    let taint = taints.iter().find(|taint| !is_tolerated(taint))?;
+    let hands_over = pod.annotations().contains_key(HANDS_OVER_ANNOTATION);
+    let taint = taints.iter().find(|taint| hands_over || !is_tolerated(taint))?;
     Some(if taint == REMOVAL_TAINT {
         MoveCause::Node
     } else {

@@ -93,6 +93,8 @@ pub struct Plan {
     pub unlabelled_claims: Vec<String>,
     /// The pods that are to keep Karpenter from removing their Kubernetes nodes.
     pub unprotected_pods: Vec<PodStep>,
+    /// The pods that are to start on their marked Kubernetes nodes again.
+    pub returning_pods: Vec<PodStep>,
     /// Claims that are to ask for more.
     pub growth: Vec<ClaimGrowth>,
     /// Claims have an owner, or would come to have one: it is taken off, whatever else is left as it is.
@@ -396,6 +398,7 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
         marks: marks::missing(cluster, observed),
         unlabelled_claims: volumes::unlabelled_claims(cluster, observed),
         unprotected_pods: volumes::unprotected_pods(observed),
+        returning_pods: volumes::returning_pods(cluster, observed),
         locations: if hold_objects {
             Vec::new()
         } else {

@@ -5,7 +5,7 @@
 //! which the scheduler puts into the zone of the member that moves. So the copies stay spread over the zones.
 
 use super::{Activity, Next, Places, Predicate, departure, replacement, sure_catalogue, volumes};
-use crate::crd::MemberState;
+use crate::crd::{Health, MemberState};
 use crate::observe::{Catalogue, Member, Observed};
 use crate::validate::{ValidatedCluster, quantity};
 
@@ -24,7 +24,14 @@ pub(super) fn current<'a>(cluster: &ValidatedCluster, observed: &'a Observed) ->
     let (slot, member) = places
         .staying(cluster.replicas)
         .filter(|(slot, _)| marked.contains(slot))
-        .max_by_key(|(slot, member)| (member.state == MemberState::Draining, *slot))?;
+        // No member moves while another is down, so one that was evicted already goes first.
+        .max_by_key(|(slot, member)| {
+            (
+                member.state == MemberState::Draining,
+                member.health != Health::Alive,
+                *slot,
+            )
+        })?;
     let spare = places.at(cluster.replicas).last().copied();
     let may_begin = match spare {
         None => !places.has_vacancy(cluster.replicas),

@@ -6,7 +6,7 @@ use k8s_openapi::jiff::SignedDuration;
 use super::storage::{MoveMark, Storage, StorageEdit};
 use super::{Activity, ClaimStep, Next, PodStep, SetStep, Step, has_foreign_disks};
 use crate::names::DATA_VOLUME;
-use crate::observe::{Claim, Observed, StatefulSet};
+use crate::observe::{Claim, Observed, Slot, StatefulSet, has_few_copies};
 use crate::validate::{ValidatedCluster, quantity};
 
 /// Pods and claims are read separately, so a new pod may be seen before its claim.
@@ -92,6 +92,27 @@ pub(super) fn unprotected_pods(observed: &Observed) -> Vec<PodStep> {
             uid: pod.uid.clone(),
         })
         .collect()
+}
+
+/// Returns the pods that were evicted from a marked node although no other member can take over their copies.
+///
+/// That happens if the node was drained before it was marked. Their members can move only after they have run there again.
+pub(super) fn returning_pods(cluster: &ValidatedCluster, observed: &Observed) -> Vec<PodStep> {
+    let returning = |(slot, seen): (&u32, &Slot)| {
+        let pod = seen.pod.as_ref().filter(|pod| pod.host.is_none() && !pod.deleting)?;
+        let claim = seen.claim.as_ref().filter(|claim| claim.node_removal.is_some())?;
+        let member_id = claim.disk.as_ref()?.member_id?;
+        let was_removed = (observed.database.catalogue()).is_some_and(|catalogue| catalogue.was_removed(member_id));
+        (!was_removed).then(|| PodStep {
+            slot: *slot,
+            uid: pod.uid.clone(),
+        })
+    };
+    let slots = observed
+        .slots
+        .iter()
+        .filter(|_| has_few_copies(cluster, &observed.recorded));
+    slots.filter_map(returning).collect()
 }
 
 /// Claims that ask for less than is wanted, and are not about to be replaced.

@@ -309,6 +309,7 @@ fn host(words: &Words<'_>) -> Option<Host> {
         zone: "a".into(),
         state,
         removal_taints: Vec::new(),
+        is_cordoned: false,
         is_managed_by_karpenter: false,
     })
 }

@@ -39,6 +39,15 @@ fn nodes_of_pods(world: &World) -> Vec<Value> {
     pods.iter().map(|pod| pod["spec"]["nodeName"].clone()).collect()
 }
 
+/// Returns whether the budget of a cluster whose pods are all ready lets one of them be evicted.
+fn may_evict(world: &World, pod: &str) -> bool {
+    let budget = &world.object("poddisruptionbudgets", "g")["spec"];
+    let exempt = budget["selector"]["matchExpressions"][0]["values"].as_array();
+    let exempt = exempt.cloned().unwrap_or_default();
+    let selected = nodes_of_pods(world).len() - exempt.len();
+    exempt.contains(&json!(pod)) || budget["minAvailable"].as_u64() < Some(selected as u64)
+}
+
 fn member_ids(world: &World) -> Vec<u64> {
     world.database.state().current().map(|(id, _)| *id).collect()
 }
@@ -148,8 +157,26 @@ async fn karpenter_may_not_remove_the_node_of_a_local_volume() {
         assert!(is(&settle(&mut world).await, Ready) && world.api.deleted().is_empty());
         let annotation = &world.object("pods", "g-0")["metadata"]["annotations"]["karpenter.sh/do-not-disrupt"];
         assert_eq!(annotation == "true", has_local_volumes);
-        // A plain drain stays allowed.
-        assert_eq!(world.object("poddisruptionbudgets", "g")["spec"]["minAvailable"], 0);
+        assert_eq!(may_evict(&world, "g-0"), !has_local_volumes);
+    }
+}
+
+#[tokio::test]
+async fn an_only_copy_may_be_evicted_only_from_a_node_that_was_seen_cordoned_and_unmarked() {
+    for spec in [
+        json!({ "replicas": 2 }),
+        json!({ "replicas": 3, "replicationFactor": 1 }),
+    ] {
+        let mut world = on_local_volumes(spec).await;
+        settle(&mut world).await;
+        assert!(!may_evict(&world, "g-1"));
+        let cordon = |node: &mut Value| node["spec"]["unschedulable"] = json!(true);
+        world.api.store().edit("nodes", "node-1", cordon);
+        world.pass().await.unwrap();
+        assert!(may_evict(&world, "g-1") && !may_evict(&world, "g-0"));
+        taint(&world, "kotoba.dev/remove");
+        world.pass().await.unwrap();
+        assert!(!may_evict(&world, "g-1"));
     }
 }
 

@@ -90,9 +90,20 @@ pub enum Command {
     /// Make a backup now, and wait until it is verified
     Backup(BackupArgs),
     /// List the backups in the store, and the times that a recovery can reach from each
-    Backups(BackupArgs),
+    #[command(after_help = "Examples:
+  kubectl kotoba backups graph              this also works if the cluster is gone
+  kubectl kotoba backups graph --delete 20270114T030000Z-5f2a91")]
+    Backups(BackupsArgs),
     /// Restore one database from a backup while the cluster runs
     Restore(RestoreArgs),
+    /// Save the graph from the remaining disks of a cluster that has lost its majority, and create the cluster again from that
+    #[command(after_help = "If the command is interrupted, run it again. See docs/lost-cluster.md.
+
+Examples:
+  kubectl kotoba rescue graph --yes
+  kubectl kotoba rescue graph --backup-only
+  kubectl kotoba rescue graph --yes --without data-graph-1")]
+    Rescue(RescueArgs),
     /// Make a follower take writes; by default its source becomes read-only first, and nothing is lost
     Promote(PromoteArgs),
     /// Print the logs of all members and read replicas
@@ -174,6 +185,47 @@ pub struct BackupArgs {
     /// The KotobaBackupSchedule whose store is used. Default: the only one, or else the store of the newest KotobaBackup
     #[arg(long, value_name = "NAME")]
     pub schedule: Option<String>,
+    #[command(flatten)]
+    pub wait: WaitArgs,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct BackupsArgs {
+    #[command(flatten)]
+    pub store: BackupArgs,
+    /// Delete the backup with this id from the store, and list only that
+    #[arg(long, value_name = "ID")]
+    pub delete: Option<String>,
+    /// The image of the database with which the store is read. Default: that of the last backups
+    #[arg(long)]
+    pub image: Option<String>,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct RescueArgs {
+    /// Name of the KotobaCluster
+    pub cluster: String,
+    /// Confirm that the cluster and its volumes are replaced, after the remaining disks have been copied
+    #[arg(long, conflicts_with = "backup_only")]
+    pub yes: bool,
+    /// Stop after the backup; the cluster stays suspended, and keeps its volumes
+    #[arg(long)]
+    pub backup_only: bool,
+    /// Give up the volume claim of this name, which cannot be read; may be repeated
+    #[arg(long, value_name = "CLAIM")]
+    pub without: Vec<String>,
+    /// Leave out the partitions that none of the disks has
+    #[arg(long)]
+    pub partial: bool,
+    /// Size of the volume for the copies and the backup. Default: that of all disks, and of one more
+    #[arg(long, value_name = "QUANTITY")]
+    pub size: Option<String>,
+    /// Storage class of that volume. Default: the class of the members
+    #[arg(long, value_name = "NAME")]
+    pub storage_class: Option<String>,
+    /// The image that reads the disks, of 0.6.0 or later. Default: that of the members
+    #[arg(long)]
+    pub image: Option<String>,
     #[command(flatten)]
     pub wait: WaitArgs,
 }

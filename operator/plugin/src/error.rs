@@ -26,8 +26,8 @@ pub enum Error {
         #[source]
         source: Box<kube::Error>,
     },
-    #[error("cannot observe the job")]
-    Job(#[from] Box<kotoba_operator::observe::Error>),
+    #[error("cannot read the state of Kubernetes")]
+    Observe(#[from] Box<kotoba_operator::observe::Error>),
     #[error("cannot run kubectl, which must be on the PATH")]
     Kubectl(#[source] io::Error),
     #[error("failed: {0}")]

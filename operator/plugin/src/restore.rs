@@ -6,8 +6,9 @@ use kotoba_proto::tls::files::MEMBER;
 use kube::ResourceExt;
 
 use crate::args::RestoreArgs;
-use crate::backups::{job_on_store, output_of};
+use crate::backups::{READING, job_on_store};
 use crate::error::Error;
+use crate::job::wait_for;
 use crate::resource::Kubernetes;
 
 const RESTORE: &str = "restore";
@@ -34,14 +35,14 @@ pub async fn restore(kubernetes: &Kubernetes, args: RestoreArgs) -> Result<Strin
             .into_iter()
             .filter_map(|(flag, value)| Some(format!("--{flag}={}", value?))),
     );
-    let (mut job, owner) = job_on_store(kubernetes, &args.store, RESTORE, arguments).await?;
+    let (mut job, owner) = job_on_store(kubernetes, (&args.store, None), RESTORE, arguments).await?;
     log_in_as_admin(&mut job);
     let job = kubernetes.create(&job).await?.name_any();
     eprintln!(
         "`kubectl logs -f job/{job} -n {}` shows the progress",
         cluster.namespace
     );
-    output_of(kubernetes, &owner, args.store.wait).await?;
+    wait_for(kubernetes, &owner, READING, args.store.wait).await?;
     Ok(format!(
         "The database {} is restored.",
         args.new_name.unwrap_or(args.database)

@@ -12,7 +12,7 @@ use crate::error::Error;
 use crate::explain::{self, Finding};
 use crate::leave::{self, Request};
 use crate::resource::{Kubernetes, connect};
-use crate::{backups, console, kubectl, output, report, requests, restore, show, table};
+use crate::{backups, console, kubectl, output, report, requests, rescue, restore, show, table};
 
 pub async fn run(args: Args, out: &mut impl Write) -> Result<(), Error> {
     if let Command::Completion { shell } = args.command {
@@ -57,6 +57,7 @@ pub async fn run(args: Args, out: &mut impl Write) -> Result<(), Error> {
         Command::Promote(typed) => say(out, format, requests::promote(&kubernetes, typed).await?),
         Command::Backup(typed) => say(out, format, Box::pin(backups::create(&kubernetes, typed)).await?),
         Command::Restore(typed) => say(out, format, Box::pin(restore::restore(&kubernetes, typed)).await?),
+        Command::Rescue(typed) => say(out, format, Box::pin(rescue::rescue(&kubernetes, &typed)).await?),
         Command::Backups(typed) => Ok(output::records(
             out,
             format,

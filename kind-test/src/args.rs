@@ -8,6 +8,7 @@ Environment:
   KOTOBA_TEST_LOAD_IMAGE   command that gives an image to its nodes; gets ARCHIVE and TAG as arguments
   KOTOBA_TEST_LDBC         folder of the LDBC mini data; a graph of its size is made up where it is absent
   KOTOBA_TEST_ARTIFACTS    where a failed step leaves what there was to see (default target/kind-test/artifacts)
+  KOTOBA_TEST_RETIREMENTS  number of nodes that the step only-copy retires in a row (default 3)
   KOTOBA_CACHE             programs and state of the self-made Kubernetes (default ~/.cache/kotoba)
   KOTOBA_KEEP              true: as --keep
 

@@ -12,6 +12,7 @@ mod images;
 mod inventory;
 mod kubectl;
 mod kubernetes;
+mod manual;
 mod platform;
 mod process;
 mod runner;

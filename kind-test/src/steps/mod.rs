@@ -69,6 +69,10 @@ impl Step {
         Step { phase, ..self }
     }
 
+    const fn within(self, limit: Duration) -> Step {
+        Step { limit, ..self }
+    }
+
     const fn with_own_operator(self) -> Step {
         Step {
             has_own_operator: true,
@@ -547,6 +551,16 @@ pub const ALL: &[Step] = &[
         life::growth::before_full
     ),
     life_step!(
+        "lost-majority",
+        "the manual's command rescues two disks on different nodes, and an application continues",
+        life::lost_cluster::rescued
+    ),
+    life_step!(
+        "lost-cluster",
+        "the manual's runbook restores a backup under the old name, and an application continues",
+        life::lost_cluster::restored
+    ),
+    life_step!(
         "wrong-region",
         "a misspelt region and a pair of regions are refused with the reason",
         life::regions::wrong_region
@@ -584,9 +598,14 @@ pub const ALL: &[Step] = &[
     ).during(Phase::Alone),
     life_step!(
         "node-marked",
-        "a member leaves a node that is marked for removal, and the drain waits for it",
+        "a node is retired as the manual says, and the cluster ends with all its copies",
         life::nodes::marked
     ).during(Phase::Alone),
+    life_step!(
+        "only-copy",
+        "the node of the only copy is retired several times, with no wait between the taint and the drain",
+        life::nodes::only_copy
+    ).during(Phase::Alone).within(Duration::from_mins(45)),
     life_step!(
         "node-deleted",
         "a node with a local volume is deleted, and the cluster returns to three copies by itself",

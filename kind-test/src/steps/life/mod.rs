@@ -16,6 +16,7 @@ pub mod isolation;
 pub mod limits;
 pub mod logins;
 pub mod long_waits;
+pub mod lost_cluster;
 pub mod maintenance;
 pub mod migration;
 pub mod nodes;
@@ -33,7 +34,6 @@ use crate::kubectl::Kubectl;
 use crate::kubernetes::resource::Resource;
 use crate::say::say;
 use crate::trial::{CLUSTER_LABEL, Trial};
-use crate::wait::{until, when_none};
 use crate::writer::Writer;
 
 /// This is above the two minutes that the operator waits before it reports a missing image.
@@ -127,7 +127,7 @@ async fn delete(trial: &Trial) -> Result<()> {
     trial.pods().wait_for_none(LIMIT).await
 }
 
-/// Deletes the cluster and its disks as the manual describes. The generated Secrets must go with them.
+/// Deletes the cluster, its disks and its Secrets, as the manual describes.
 pub(super) async fn delete_with_disks(trial: &mut Trial) -> Result<()> {
     trial.close_reach();
     let (kubectl, name) = (Kubectl::find(trial).await?, trial.installation.cluster);
@@ -138,9 +138,5 @@ pub(super) async fn delete_with_disks(trial: &mut Trial) -> Result<()> {
         .run(&format!("annotate pvc {selector} kotoba.dev/deletion-allowed=true"))
         .await?;
     kubectl.run(&format!("delete pvc {selector}")).await?;
-    until("end of the generated Secrets", LIMIT, || async {
-        let left = kubectl.run(&format!("get secrets {selector} --output name")).await?;
-        Ok(when_none((!left.is_empty()).then_some(left)))
-    })
-    .await
+    kubectl.run(&format!("delete secret {selector}")).await.map(drop)
 }

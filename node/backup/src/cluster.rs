@@ -21,7 +21,7 @@ use crate::users::{self, SavedUser};
 use crate::{Error, Head, Listed, Manifest, Progress, State, Store, access, list};
 
 /// A backup that was last written to longer ago is not what a user means by a new one; its hold has ended, too.
-const RESUMED_WITHIN: Duration = Duration::from_secs(60 * 60);
+pub(crate) const RESUMED_WITHIN: Duration = Duration::from_secs(60 * 60);
 /// A hold that is not released ends by itself.
 const RELEASED_WITHIN: Duration = Duration::from_secs(5);
 

@@ -289,7 +289,7 @@ pub async fn choose_to_restore(store: &Store, choice: &Choice, progress: &dyn Pr
     )))
 }
 
-fn descendants_of(cluster_id: &str, backups: &[Listed]) -> BTreeSet<String> {
+pub(crate) fn descendants_of(cluster_id: &str, backups: &[Listed]) -> BTreeSet<String> {
     let mut descendants = BTreeSet::new();
     let mut parents = vec![cluster_id];
     while let Some(parent) = parents.pop() {

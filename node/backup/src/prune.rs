@@ -1,4 +1,5 @@
 //! Deletes old backups. Each cluster and each tag is counted separately, and only after a newer backup was read whole.
+//! A series can go on across a restore, which gives the cluster a new id.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -29,6 +30,10 @@ pub struct Series<'a> {
     pub tag: Option<&'a str>,
     /// The id of a backup that was verified a moment ago.
     pub verified: Option<&'a str>,
+    /// The clusters that the series of `cluster_id` and `tag` has saved before, the oldest first.
+    ///
+    /// The caller has to name them. The store cannot tell a lost cluster from one that lives on beside its copy or its follower.
+    pub earlier_cluster_ids: &'a [String],
 }
 
 /// Gives what it has deleted. An unfinished backup goes after a day of rest; one whose manifest cannot be read never does.
@@ -54,9 +59,10 @@ pub async fn prune(
             .or_default()
             .push(backup);
     }
-    let mut deleted = Vec::new();
+    // This comes first, because it counts the backups of the present cluster that are deleted below.
+    let mut deleted = prune_earlier_clusters(store, series, retention, progress).await?;
     for backups in all_series.values() {
-        let old = old_ones(store, backups, retention, progress).await?;
+        let old = old_ones(store, backups, 0, retention, progress).await?;
         if !retention.is_dry_run {
             let is_finished = |backup: &Listed| !matches!(backup.state, State::Unfinished(_));
             // When old backups stay because the newest one is damaged, the command fails and names the damage.
@@ -73,7 +79,7 @@ pub async fn prune(
                 verify(store, newest, progress).await?;
             }
             for (done, backup) in (1..).zip(old.iter().rev()) {
-                delete(store, backup).await?;
+                delete_files(store, backup).await?;
                 progress.advance("deleting", done, old.len() as u64, 0);
             }
         }
@@ -86,13 +92,89 @@ pub async fn prune(
     Ok(deleted)
 }
 
-async fn old_ones(
+/// Counts the backups of a series from before a restore behind those of the present cluster.
+///
+/// The first backup after a restore displaces none. It is taken at once, before anybody has seen that the restore was the right one.
+async fn prune_earlier_clusters(
     store: &Store,
-    newest_first: &[Listed],
+    series: Series<'_>,
     retention: Retention,
     progress: &dyn Progress,
 ) -> Result<Vec<Listed>, Error> {
-    let (mut old, mut newer) = (Vec::new(), 0);
+    let (Some(present_id), Some(tag), [_, ..]) = (series.cluster_id, series.tag, series.earlier_cluster_ids) else {
+        return Ok(Vec::new());
+    };
+    let earlier_ids = series.earlier_cluster_ids.iter().map(String::as_str).rev();
+    let earlier_ids = Vec::from_iter(earlier_ids.filter(|id| *id != present_id));
+    let mut all = list(store, Some(present_id)).await?;
+    for id in BTreeSet::from_iter(&earlier_ids) {
+        all.extend(list(store, Some(id)).await?);
+    }
+    let newest_first = |id: &str| {
+        let is_own = |backup: &&Listed| backup.cluster_id == id && backup.head().is_some_and(|head| head.tag == tag);
+        Vec::from_iter(all.iter().rev().filter(is_own).cloned())
+    };
+    let displacing = |backups: &[Listed]| backups.iter().filter(|backup| backup.is_whole()).skip(1).count() as u32;
+    let present = newest_first(present_id);
+    let Some(newest) = present.iter().find(|backup| backup.is_whole()) else {
+        return Ok(Vec::new());
+    };
+
+    // A cluster that was founded empty in the place of a lost one replaces none of its backups.
+    let mut related = related_by_restores(present_id, &all);
+    let mut newer = displacing(&present);
+    let mut clusters = Vec::new();
+    for id in earlier_ids.into_iter().filter(|id| related.remove(id)) {
+        let backups = newest_first(id);
+        let old = old_ones(store, &backups, newer, retention, progress).await?;
+        let is_superseded = newer >= retention.count.max(1) && old.len() == backups.len();
+        newer += displacing(&backups);
+        clusters.push((id, old, is_superseded));
+    }
+    let has_old = clusters.iter().any(|(_, old, _)| !old.is_empty());
+    if has_old && !retention.is_dry_run && series.verified != Some(newest.id.as_str()) {
+        verify(store, newest, progress).await?;
+    }
+    let mut deleted = Vec::new();
+    for (id, old, is_superseded) in clusters.into_iter().rev() {
+        if !retention.is_dry_run {
+            for backup in old.iter().rev() {
+                delete_files(store, backup).await?;
+            }
+            if is_superseded {
+                archive::prune_superseded(store, id, progress).await?;
+            } else {
+                archive::prune(store, id, progress).await?;
+            }
+        }
+        deleted.extend(old.into_iter().rev());
+    }
+    Ok(deleted)
+}
+
+/// Returns the clusters that restores connect with this one. They include an earlier attempt to restore the same cluster.
+fn related_by_restores<'a>(cluster_id: &'a str, backups: &'a [Listed]) -> BTreeSet<&'a str> {
+    let heads = backups.iter().filter_map(Listed::head);
+    let restores = Vec::from_iter(heads.filter_map(|head| Some([head.restored_from.as_deref()?, &head.cluster_id])));
+    let mut related = BTreeSet::from([cluster_id]);
+    while let Some(ends) = restores
+        .iter()
+        .find(|[from, to]| related.contains(from) != related.contains(to))
+    {
+        related.extend(*ends);
+    }
+    related
+}
+
+/// `newer` is the number of whole backups that are newer than all of these.
+async fn old_ones(
+    store: &Store,
+    newest_first: &[Listed],
+    mut newer: u32,
+    retention: Retention,
+    progress: &dyn Progress,
+) -> Result<Vec<Listed>, Error> {
+    let mut old = Vec::new();
     for backup in newest_first {
         let is_old = match &backup.state {
             // A partial or broken backup displaces no other.
@@ -132,7 +214,7 @@ fn age(time_ms: i64) -> Duration {
 }
 
 /// The manifest goes first, so that a deletion that stops leaves no backup that looks complete. Files of others stay.
-async fn delete(store: &Store, backup: &Listed) -> Result<(), Error> {
+pub(crate) async fn delete_files(store: &Store, backup: &Listed) -> Result<(), Error> {
     store.delete(&backup.path_of(MANIFEST)).await?;
     store.delete(&backup.path_of(BEGUN)).await?;
     store.delete(&backup.path_of(FAILED)).await?;

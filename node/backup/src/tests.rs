@@ -1,5 +1,7 @@
 //! Backups of pairs that come from memory, into a folder.
 
+mod retention;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::PathBuf;

@@ -2,20 +2,19 @@
 
 mod object;
 mod recovery;
+mod retention;
 mod write;
 
 use std::collections::BTreeMap;
 
-use futures::{StreamExt, TryStreamExt, stream};
 use kotoba_graph::change::time_text;
 
 use self::object::{Name, RESTRICTED};
 pub use self::recovery::Target;
 pub(crate) use self::recovery::{Recovery, last_moment_of_database};
+pub(crate) use self::retention::{prune, prune_superseded};
 pub use self::write::{ArchiveOptions, archive};
 use crate::{Error, Head, Listed, Manifest, Progress, Store, list};
-
-const DELETIONS_AT_ONCE: usize = 8;
 
 /// The names of the objects of one cluster, ordered by their streams and beginnings.
 pub(crate) struct Archive {
@@ -96,6 +95,11 @@ impl Archive {
         ))
     }
 
+    /// Returns whether the archive went on without a backup, so that none of its objects will ever continue that backup.
+    fn has_left_behind(&self, backup: &Head) -> bool {
+        self.chain(backup).is_empty() && self.gap_after(backup).is_some()
+    }
+
     /// Describes the periods that a restore can reach. `backups` is sorted with the oldest first.
     fn periods(&self, backups: &[Listed]) -> String {
         let mut periods = Vec::<(u64, u64)>::new();
@@ -143,12 +147,24 @@ pub async fn reach(store: &Store, backups: &[Listed]) -> Result<Vec<Option<u64>>
     Ok(times)
 }
 
-/// Reads all objects that continue a backup, and returns the time that they reach. A gap before later objects is an error.
+/// Reads all objects that continue a backup, and returns the time that they reach. A gap before later objects is an error,
+/// unless the archive has been pruned up to a later backup.
 pub async fn verify_archive(store: &Store, backup: &Head, progress: &dyn Progress) -> Result<Option<u64>, Error> {
     if backup.change_stream.is_none() {
         return Ok(None);
     }
     let archive = Archive::list(store, &backup.cluster_id).await?;
+    if archive.has_left_behind(backup) {
+        let backups = list(store, Some(&backup.cluster_id)).await?;
+        let mut whole = backups.iter().filter(|other| other.is_whole()).filter_map(Listed::head);
+        let begins_later = archive
+            .of_stream(backup.change_stream)
+            .all(|name| name.from > backup.snapshot);
+        if begins_later && whole.any(|other| other.time_ms > backup.time_ms && !archive.has_left_behind(other)) {
+            progress.remark("the archive begins after this backup, so the backup can be restored only by itself");
+            return Ok(None);
+        }
+    }
     let chain = archive.chain(backup);
     for (done, name) in (1..).zip(&chain) {
         object::read(store, &archive.cluster_id, *name).await?;
@@ -158,40 +174,4 @@ pub async fn verify_archive(store: &Store, backup: &Head, progress: &dyn Progres
         Some(gap) => Err(Error::Refused(format!("the backup {} is sound, but {gap}", backup.id))),
         None => Ok(chain.last().map(|last| last.time_ms)),
     }
-}
-
-/// Deletes the objects that lie before the oldest backup of their cluster.
-pub(crate) async fn prune(store: &Store, cluster_id: &str, progress: &dyn Progress) -> Result<(), Error> {
-    let archive = Archive::list(store, cluster_id).await?;
-    if archive.names.is_empty() {
-        return Ok(());
-    }
-    let backups = list(store, Some(cluster_id)).await?;
-    let Some(oldest_ms) = backups.iter().map(Listed::order_ms).min() else {
-        return Ok(());
-    };
-    // The clock of a backup's client may be wrong, so the timestamps have to agree.
-    let is_needed = |name: &Name| {
-        let continues = |head: &Head| head.change_stream == Some(name.stream) && head.snapshot < name.through;
-        name.time_ms as i64 >= oldest_ms || backups.iter().filter_map(Listed::head).any(continues)
-    };
-    let old = Vec::from_iter(
-        archive
-            .names
-            .iter()
-            .filter(|name| !is_needed(name))
-            .map(|name| name.path(cluster_id)),
-    );
-    let deletions = stream::iter(&old).map(|path| store.delete(path));
-    deletions
-        .buffer_unordered(DELETIONS_AT_ONCE)
-        .try_collect::<()>()
-        .await?;
-    if !old.is_empty() {
-        progress.remark(&format!(
-            "{} objects of the archive were older than every backup, and are deleted",
-            old.len()
-        ));
-    }
-    Ok(())
 }

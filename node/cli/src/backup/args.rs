@@ -16,6 +16,7 @@ pub enum BackupCommand {
     Verify(VerifyArgs),
     Drill(DrillArgs),
     Prune(PruneArgs),
+    Delete(DeleteArgs),
 }
 
 /// Back up one snapshot of the whole graph to a folder or a bucket
@@ -54,6 +55,15 @@ pub struct CreateArgs {
     /// Name of a series of backups; only backups with this tag are resumed, counted by --keep and deleted
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub tag: String,
+    /// For the operator's jobs: the clusters that this series has saved before a restore, whose backups are pruned too
+    #[arg(
+        long,
+        value_name = "ID",
+        env = "KOTOBA_EARLIER_CLUSTERS",
+        value_delimiter = ',',
+        hide = true
+    )]
+    pub earlier_clusters: Vec<String>,
     /// Back up from the data directories of stopped members instead of from a running cluster
     #[arg(long, value_name = "DIR", num_args = 1.., conflicts_with_all = ["keep", "keep_days"])]
     pub from_disk: Vec<PathBuf>,
@@ -139,6 +149,28 @@ pub struct PruneArgs {
     /// Only show what would be deleted
     #[arg(long)]
     pub dry_run: bool,
+}
+
+/// Delete one backup, and the archived changes that no other backup needs
+#[derive(Debug, Args)]
+#[command(after_help = "\
+The command asks no question. It first verifies the newest backup that remains. It refuses to delete the last complete
+backup of a cluster, the only one that leads to the newest archived changes, and one that may still be running.
+
+Examples:
+  kotoba backup delete backups/ --backup 20270114T030000Z-5f2a91")]
+pub struct DeleteArgs {
+    #[command(flatten)]
+    pub store: StoreArgs,
+    /// Id of the backup, as `kotoba backup list` shows it
+    #[arg(long, value_name = "ID")]
+    pub backup: String,
+    /// Look only at the backups of the cluster with this id
+    #[arg(long, value_name = "ID")]
+    pub of_cluster: Option<String>,
+    /// Delete the backup even if no other one can take its place
+    #[arg(long)]
+    pub force: bool,
 }
 
 /// Restore a backup into a new cluster of any size, or one of its databases into a running cluster

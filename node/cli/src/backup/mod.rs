@@ -95,11 +95,21 @@ pub(super) async fn run(
             let series = Series {
                 cluster_id: args.of_cluster.as_deref(),
                 tag: args.tag.as_deref(),
-                verified: None,
+                ..Series::default()
             };
             let deleted = backup::prune(&store, series, retention, &shown).await?;
             shown.remark(&deleted_text(deleted.len(), retention));
             deleted.iter().map(record).collect()
+        }
+        BackupCommand::Delete(args) => {
+            let deleted = async {
+                let store = open(&args.store, client, false, &shown).await?;
+                let cluster_id = args.of_cluster.as_deref();
+                let deleted = backup::delete(&store, &args.backup, cluster_id, args.force, &shown).await?;
+                shown.remark(&format!("the backup {} is deleted", deleted.id));
+                Ok(record(&deleted))
+            };
+            vec![reported(args.store.report.as_deref(), deleted).await?]
         }
     };
     drop(shown);
@@ -191,6 +201,7 @@ async fn create(args: &CreateArgs, client: &ClientArgs, host: &dyn Host, shown: 
             cluster_id: Some(&made.cluster_id),
             tag: Some(&args.tag),
             verified: args.verify.then_some(&made.id),
+            earlier_cluster_ids: &args.earlier_clusters,
         };
         match backup::prune(&store, series, retention, shown).await {
             Ok(deleted) => shown.remark(&deleted_text(deleted.len(), retention)),

@@ -2,6 +2,7 @@
 //! the jobs, and keeps in a status what they report.
 
 mod archive;
+mod first;
 mod schedule;
 mod single;
 
@@ -45,6 +46,8 @@ struct Source {
     recording: Option<Condition>,
     /// The time that the database knows its archive to reach.
     archived_until: Option<Time>,
+    /// For how long the cluster keeps its changes, if its spec says so.
+    retention_s: Option<i32>,
 }
 
 impl Source {
@@ -83,6 +86,7 @@ impl Source {
             recording: (status.conditions.into_iter())
                 .find(|condition| condition.type_ == ConditionType::ChangesRecorded.as_str()),
             archived_until: status.archived_until,
+            retention_s: resource.spec.changes.map(|changes| changes.retention_seconds),
             has_certificate: status
                 .security
                 .is_some_and(|security| security.member_tls != MemberTls::Offered),

@@ -6,7 +6,8 @@ use k8s_openapi::api::batch::v1::CronJob;
 use kube::runtime::controller::Action;
 use kube::{Resource, ResourceExt};
 
-use super::archive::keep_archiver;
+use super::archive::{STARTING, keep_archiver, note_backup_before_archive};
+use super::first::{self, last_backup};
 use super::{RECHECK_AT_REST, RECHECK_WHILE_RUNNING, Source, WAITING, in_time, stalled_by_cluster};
 use crate::apply::{Refusals, apply_or_delete, create, delete_job, write_status_of};
 use crate::build::job::{ARCHIVE, BACKUP, DRILL, replacement};
@@ -16,7 +17,11 @@ use crate::crd::{
 use crate::names::JOB_OF_LABEL;
 use crate::observe::{Backups, Run, SeenJob, get, is_orphan_of, read_jobs};
 use crate::reconcile::{Context, Error, now, still_leading};
-use crate::status::{Protection, REFUSED, Verdict, recheck_when_idle};
+use crate::status::{Protection, REFUSED, Verdict, never_runs, next_run, recheck_when_idle};
+
+const NEVER_RUNS: &str = "NeverRuns";
+/// The CRD allows no more.
+const MAX_EARLIER_CLUSTERS: usize = 16;
 
 pub async fn reconcile_schedule(schedule: Arc<KotobaBackupSchedule>, context: Arc<Context>) -> Result<Action, Error> {
     in_time(pass(
@@ -38,28 +43,14 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
     );
     let mut jobs = read_jobs(&context.client, namespace, &schedule.uid().unwrap_or_default()).await?;
     let archiver = jobs.extract_if(.., |job| job.task == ARCHIVE).last();
-    let mut status = before.clone();
-    // A failure that was no job's is judged anew.
-    status
-        .backup_failure
-        .take_if(|failure| before.conditions.iter().any(|condition| condition.message == *failure));
-    for job in &jobs {
-        match job.task.as_str() {
-            BACKUP => note(&job.run, &mut status.last_backup, &mut status.backup_failure),
-            _ => note(&job.run, &mut status.last_drill, &mut status.drill_failure),
-        }
-    }
-    status.drill_failure.take_if(|_| schedule.spec.drill.is_none());
-
     let source = Source::read(context, namespace, &schedule.spec.cluster).await?;
+    let mut status = with_results(&schedule, &jobs, source.as_ref().ok());
+    schedule.status = Some(status.clone());
     schedule.spec.suspend |= source.as_ref().is_ok_and(|source| source.is_suspended);
-    let ready = match &source {
-        Ok(source) => write_cron_jobs(&schedule, source, status.last_backup.as_ref(), context).await?,
+    let mut ready = match &source {
+        Ok(source) => Box::pin(write_cron_jobs(&schedule, source, context)).await?,
         Err(missing) => Verdict::no(WAITING, missing),
     };
-    if ready.status == ConditionStatus::False && ready.reason != "Suspended" {
-        status.backup_failure = Some(ready.message.clone());
-    }
     let archiving = Box::pin(keep_archiver(
         &schedule,
         source.as_ref().ok(),
@@ -67,8 +58,25 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
         context,
     ))
     .await?;
-    let is_archive_starting = archiving.as_ref().is_some_and(|verdict| verdict.reason == "Starting");
-    let stalled = if [REFUSED, "Suspended"].contains(&ready.reason) {
+    if let Ok(source) = &source
+        && ready.reason != REFUSED
+    {
+        let started = first::start_if_needed(&schedule, source, archiving.as_ref(), &jobs, context);
+        if let Some(refusal) = Box::pin(started).await? {
+            ready = Verdict::no(REFUSED, refusal);
+        }
+    }
+    if ready.status == ConditionStatus::False {
+        let is_of_drill = ready.reason == NEVER_RUNS && !never_runs(&schedule.spec.schedule);
+        let failure = if is_of_drill {
+            &mut status.drill_failure
+        } else {
+            &mut status.backup_failure
+        };
+        *failure = Some(ready.message.clone());
+    }
+    let is_archive_starting = archiving.as_ref().is_some_and(|verdict| verdict.reason == STARTING);
+    let stalled = if [REFUSED, NEVER_RUNS].contains(&ready.reason) {
         Some(Verdict::yes(ready.reason, ready.message.clone()))
     } else {
         stalled_by_cluster(context, (namespace, &schedule.spec.cluster), &ready, &before.conditions).await?
@@ -98,6 +106,42 @@ async fn pass(namespace: &str, name: &str, context: &Context) -> Result<Action, 
     } else {
         RECHECK_WHILE_RUNNING
     }))
+}
+
+/// Returns the status with what the jobs and the cluster say now. Its conditions are still the former ones.
+fn with_results(
+    schedule: &KotobaBackupSchedule,
+    jobs: &[SeenJob],
+    source: Option<&Source>,
+) -> KotobaBackupScheduleStatus {
+    let mut status = schedule.status.clone().unwrap_or_default();
+    // A failure that was no job's is judged anew.
+    for failure in [&mut status.backup_failure, &mut status.drill_failure] {
+        failure.take_if(|failure| status.conditions.iter().any(|condition| condition.message == *failure));
+    }
+    let saved_before = status.last_backup.as_ref().map(|last| last.cluster_id.clone());
+    for job in jobs {
+        match job.task.as_str() {
+            BACKUP => note(&job.run, &mut status.last_backup, &mut status.backup_failure),
+            _ => note(&job.run, &mut status.last_drill, &mut status.drill_failure),
+        }
+    }
+    status.drill_failure.take_if(|_| schedule.spec.drill.is_none());
+    let Some(source) = source else {
+        return status;
+    };
+    let saved_now = status.last_backup.as_ref().map(|last| last.cluster_id.clone());
+    let earlier = &mut status.earlier_cluster_ids;
+    for id in saved_before.into_iter().chain(saved_now) {
+        earlier.retain(|other| *other != id);
+        earlier.push(id);
+    }
+    earlier.retain(|id| *id != source.cluster_id);
+    earlier.drain(..earlier.len().saturating_sub(MAX_EARLIER_CLUSTERS));
+    if schedule.spec.continuous {
+        note_backup_before_archive(&mut status, source);
+    }
+    status
 }
 
 /// Replaces jobs that are stuck with an outdated pod, which would block all later runs. A drill waits for its next turn.
@@ -144,11 +188,10 @@ fn note(run: &Run, last: &mut Option<BackupReport>, failure: &mut Option<String>
 async fn write_cron_jobs(
     schedule: &KotobaBackupSchedule,
     source: &Source,
-    last: Option<&BackupReport>,
     context: &Context,
 ) -> Result<Verdict, Error> {
     let (jobs, namespace) = (source.jobs(context), &source.cluster.name.namespace);
-    let has_backup = last.is_some_and(|last| last.cluster_id == source.cluster_id);
+    let has_backup = last_backup(schedule, source).is_some();
     let drills = schedule
         .spec
         .drill
@@ -165,22 +208,57 @@ async fn write_cron_jobs(
         };
         if present.as_ref().is_none_or(is_own) {
             still_leading(context)?;
-            let uid = present.and_then(|present| present.uid());
+            let uid = present.as_ref().and_then(ResourceExt::uid);
             refusals.note(apply_or_delete(&context.client, wanted.as_ref(), (namespace, &name, uid.as_ref())).await)?;
+            if let Some(late) = present.filter(|present| wanted.is_some() && has_missed_its_time(present)) {
+                let refusal = SeenJob::refusal_for(&context.client, &late).await;
+                refusals
+                    .told
+                    .extend(refusal.map(|refusal| format!("CronJob {name}: {refusal}")));
+            }
         } else if wanted.is_some() {
             refusals.told.push(format!(
                 "CronJob {name} belongs to something else: give the schedule another name"
             ));
         }
     }
-    Ok(match refusals.told.is_empty() {
-        false => Verdict::no(REFUSED, refusals.told.join("; ")),
-        true if schedule.spec.suspend => Verdict::no(
+    if refusals.told.is_empty() {
+        Ok(judge_times(schedule))
+    } else {
+        Ok(Verdict::no(REFUSED, refusals.told.join("; ")))
+    }
+}
+
+/// Returns whether a CronJob should have created a job by now, and has not.
+fn has_missed_its_time(cron_job: &CronJob) -> bool {
+    let spec = cron_job.spec.clone().unwrap_or_default();
+    let status = cron_job.status.clone().unwrap_or_default();
+    let last = status.last_schedule_time.or_else(|| cron_job.creation_timestamp());
+    let next = last.and_then(|last| next_run(last.0, &spec.schedule, spec.time_zone.as_deref()));
+    spec.suspend != Some(true)
+        && status.active.unwrap_or_default().is_empty()
+        && next.is_some_and(|next| next <= now().0)
+}
+
+/// Returns the condition `Ready` of a schedule whose CronJobs are in place.
+fn judge_times(schedule: &KotobaBackupSchedule) -> Verdict {
+    let spec = &schedule.spec;
+    // Flux and Helm would take a schedule that is not ready for a failed one.
+    if spec.suspend {
+        return Verdict::yes(
             "Suspended",
             "no run begins while the schedule or its cluster is suspended",
+        );
+    }
+    let drills = spec.drill.iter().map(|drill| ("spec.drill.schedule", &drill.schedule));
+    let mut all = [("spec.schedule", &spec.schedule)].into_iter().chain(drills);
+    match all.find(|(_, times)| never_runs(times)) {
+        Some((field, times)) => Verdict::no(
+            NEVER_RUNS,
+            format!("{field} is {times:?}, but no such date exists: correct the day or the month"),
         ),
-        true => Verdict::yes("Scheduled", format!("backups are made at {}", schedule.spec.schedule)),
-    })
+        None => Verdict::yes("Scheduled", format!("backups are made at {}", spec.schedule)),
+    }
 }
 
 fn with_conditions(

@@ -123,7 +123,9 @@ async fn advance(
 /// Its job may be deleted then, and is not made again.
 fn has_ended(backup: &KotobaBackup) -> bool {
     let mut conditions = backup.status.iter().flat_map(|status| &status.conditions);
-    conditions.any(|condition| condition.status == ConditionStatus::True.as_str())
+    conditions.any(|condition| {
+        [COMPLETE, FAILED].contains(&condition.type_.as_str()) && condition.status == ConditionStatus::True.as_str()
+    })
 }
 
 /// Deletes a job that is stuck with an outdated pod. The next pass creates it again.

@@ -27,6 +27,7 @@ use crate::validate::{ValidatedCluster, quantity};
 pub const BACKUP: &str = "backup";
 pub const DRILL: &str = "drill";
 pub const ARCHIVE: &str = "archive";
+pub(super) const FOLLOW: &str = "follow";
 const RESTORE: &str = "restore";
 const MIGRATE: &str = "migrate";
 const PROMOTE: &str = "promote";
@@ -108,13 +109,20 @@ impl Jobs<'_> {
         arguments.extend(spec.keep.count.map(|count| format!("--keep={count}")));
         arguments.extend(spec.keep.days.map(|days| format!("--keep-days={days}")));
         let task = Task::of(BACKUP, schedule, (&spec.store, &spec.job), arguments);
-        self.cron_job(
-            schedule,
-            &task,
-            self.job_spec(&task, self.pod(&task)),
-            &spec.schedule,
-            spec.suspend,
-        )
+        let mut pod = self.pod(&task);
+        // An image before 0.6.0 ignores the variable, whereas it would refuse a flag.
+        if let Some(status) = schedule
+            .status
+            .as_ref()
+            .filter(|status| !status.earlier_cluster_ids.is_empty())
+        {
+            pod.containers[0].env.get_or_insert_default().push(EnvVar {
+                name: "KOTOBA_EARLIER_CLUSTERS".to_owned(),
+                value: Some(as_typed(&status.earlier_cluster_ids.join(","))),
+                value_from: None,
+            });
+        }
+        self.cron_job(schedule, &task, self.job_spec(&task, pod), &spec.schedule, spec.suspend)
     }
 
     pub fn drills(
@@ -448,6 +456,16 @@ pub fn replacement(cron_job: &CronJob) -> Job {
         cron_job.name_any(),
         job.annotations()[TEMPLATE_DIGEST_ANNOTATION]
     ));
+    job
+}
+
+/// Returns a job from the template of a CronJob, which does not wait for its time.
+///
+/// The job's name stays the same until the occasion or the schedule changes, so a job that has failed is not started again at once.
+pub fn immediate(cron_job: &CronJob, occasion: &str) -> Job {
+    let mut job = replacement(cron_job);
+    let suffix = digest(&(occasion, job.annotations()));
+    job.metadata.name = Some(format!("{}-{suffix}", cron_job.name_any()));
     job
 }
 

@@ -8,8 +8,11 @@ use k8s_openapi::api::networking::v1::{
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
+use super::job::FOLLOW;
 use super::{metadata, selector};
-use crate::names::{BOLT_PORT, CLIENT_PORT, HTTP_PORT, JOB_OF_LABEL, OPERATOR, PEER_PORT, READ_REPLICA_OF_LABEL};
+use crate::names::{
+    BOLT_PORT, CLIENT_PORT, HTTP_PORT, JOB_OF_LABEL, OPERATOR, PEER_PORT, READ_REPLICA_OF_LABEL, TASK_LABEL,
+};
 use crate::validate::ValidatedCluster;
 
 pub(super) fn build(cluster: &ValidatedCluster, operator_namespace: Option<&str>) -> NetworkPolicy {
@@ -35,12 +38,15 @@ pub(super) fn build(cluster: &ValidatedCluster, operator_namespace: Option<&str>
         ports: Some(own_ports.map(port).collect()),
     }];
     if clients.is_some() {
-        let jobs = NetworkPolicyPeer {
-            pod_selector: Some(matching(JOB_OF_LABEL, &cluster.name.name)),
-            ..NetworkPolicyPeer::default()
-        };
+        // A follower names its source only by an address, so all followers in this namespace are admitted.
+        let jobs = [(JOB_OF_LABEL, cluster.name.name.as_str()), (TASK_LABEL, FOLLOW)].map(|(label, value)| {
+            NetworkPolicyPeer {
+                pod_selector: Some(matching(label, value)),
+                ..NetworkPolicyPeer::default()
+            }
+        });
         ingress.push(NetworkPolicyIngressRule {
-            from: Some(vec![jobs]),
+            from: Some(jobs.into()),
             ports: Some(vec![port(CLIENT_PORT)]),
         });
     }

@@ -91,8 +91,8 @@ pub struct KotobaBackupScheduleSpec {
     /// Where the backups are stored.
     pub store: Store,
 
-    /// When backups start, in the format of a CronJob, for example `0 3 * * *`. No backup starts while the previous one
-    /// is running.
+    /// When backups start, in the format of a CronJob, for example `0 3 * * *`. A time is skipped while the backup of the
+    /// previous time is running. A schedule that has no backup of its cluster yet also takes one at once.
     #[schemars(length(min = 1, max = 100))]
     pub schedule: String,
 
@@ -127,7 +127,7 @@ pub struct KotobaBackupScheduleSpec {
     pub with_users: bool,
 
     /// Also archives every change of the graph in the store, so that a restore can reach any moment since the oldest
-    /// backup. The cluster needs spec.changes. The archive stops while the schedule is suspended.
+    /// scheduled backup. The cluster needs spec.changes. The archive stops while the schedule is suspended.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub continuous: bool,
 
@@ -182,6 +182,17 @@ pub struct KotobaBackupScheduleStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup_failure: Option<String>,
 
+    /// The ids of the clusters that this schedule has backed up before the present one, the oldest first. After a restore,
+    /// spec.keep applies to their backups too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    pub earlier_cluster_ids: Vec<String>,
+
+    /// The id of the newest backup that was made before the archive began or resumed after a gap. The archive needs a
+    /// later one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backup_before_archive: Option<String>,
+
     /// The newest drill that passed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_drill: Option<BackupReport>,
@@ -190,7 +201,8 @@ pub struct KotobaBackupScheduleStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drill_failure: Option<String>,
 
-    /// The conditions Ready, BackupFresh, Restorable, Archiving and Stalled. Ready means that the runs are scheduled.
+    /// The conditions Ready, BackupFresh, Restorable, Archiving and Stalled. Ready means that the runs are scheduled, or
+    /// suspended on request.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 10))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]

@@ -49,6 +49,7 @@ pub struct NetworkPolicyOptions {
 
     /// The pods, namespaces and addresses that may connect to the client and metrics ports, written as in `from` of a
     /// NetworkPolicy. An empty list admits no clients, so that other policies decide. By default, all are admitted.
+    /// The cluster's own jobs, and those of followers in its namespace, are always admitted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64))]
     pub clients: Option<Vec<NetworkPolicyPeer>>,

@@ -195,7 +195,7 @@ pub struct RecoveryStatus {
     /// Number of objects of the backup that have not been loaded yet.
     #[serde(default)]
     pub objects_left: i32,
-    /// A readable description of the state.
+    /// A readable description of the state. It also says if the backup was partial.
     pub message: String,
 }
 

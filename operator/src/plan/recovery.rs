@@ -5,6 +5,8 @@ use crate::crd::{RecoveryState, RecoveryStatus, Role};
 use crate::observe::{Catalogue, Observed, Run};
 use crate::validate::ValidatedCluster;
 
+const PARTIAL: &str = "the backup was partial, so data may be missing";
+
 /// What becomes of the job that restores.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RestoreJob {
@@ -15,6 +17,19 @@ pub enum RestoreJob {
 
 /// How far the restore is, by the database's word or the last status; none where the cluster has none.
 pub fn recovery_status(cluster: &ValidatedCluster, observed: &Observed) -> Option<RecoveryStatus> {
+    let mut status = progress(cluster, observed)?;
+    // The database does not know that its backup was partial. The job says so when it ends, which may be after the cluster has opened.
+    let remarks = observed
+        .restore_job
+        .as_ref()
+        .and_then(|job| job.partial_remarks.as_ref());
+    if let Some(remarks) = remarks.filter(|_| !status.message.contains(PARTIAL)) {
+        status.message = format!("{}; {PARTIAL}: {}", status.message, remarks.join("; "));
+    }
+    Some(status)
+}
+
+fn progress(cluster: &ValidatedCluster, observed: &Observed) -> Option<RecoveryStatus> {
     let recorded = observed.recorded.recovery.clone();
     if recorded
         .as_ref()
@@ -156,10 +171,16 @@ pub(super) fn job(cluster: &ValidatedCluster, observed: &Observed) -> RestoreJob
         // Without the job the database would stay closed.
         (Some(_), _) if cluster.recovery.is_none() && is_loading(cluster, observed) => RestoreJob::Leave,
         (Some(job), _) if cluster.recovery.is_none() || job.is_superseded(cluster.generation) => RestoreJob::Delete,
-        (Some(job), None) if job.has_sidecar => RestoreJob::Delete,
+        (Some(job), None) if job.has_sidecar && job.run.has_ended() && is_report_recorded(cluster, observed) => {
+            RestoreJob::Delete
+        }
         (None, Some(status)) if serves && !cluster.suspend && status.state != RecoveryState::Failed => {
             RestoreJob::Create
         }
         (Some(_) | None, _) => RestoreJob::Leave,
     }
+}
+
+fn is_report_recorded(cluster: &ValidatedCluster, observed: &Observed) -> bool {
+    observed.recorded.recovery == recovery_status(cluster, observed)
 }

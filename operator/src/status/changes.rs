@@ -7,7 +7,7 @@ use kotoba_proto::v1::FollowStatus;
 use super::verdict::Verdict;
 use super::{REFUSED, View};
 use crate::crd::{ConditionType, Follow, condition_of};
-use crate::observe::SeenJob;
+use crate::observe::{Run, SeenJob};
 
 /// A follower that is further behind is reported as lagging.
 const MAX_LAG_MS: u64 = 30_000;
@@ -22,7 +22,12 @@ pub fn failing_job(job: Option<&SeenJob>, before: Option<&Condition>, remedy: &s
     }
     let message = match job.and_then(|job| Some((&job.name, job.run.failure()?))) {
         Some((name, cause)) => format!("the job {name} fails, and is tried again: {cause}. {remedy}"),
-        None => before.filter(|before| before.reason == FAILING)?.message.clone(),
+        None => {
+            // Only an error of the command may come back a moment after its start.
+            let is_over = |before: &Condition| job.is_some() && before.message.contains(Run::DOES_NOT_START);
+            let before = before.filter(|before| before.reason == FAILING && !is_over(before))?;
+            before.message.clone()
+        }
     };
     Some(Verdict::no(FAILING, message))
 }

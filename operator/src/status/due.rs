@@ -1,6 +1,9 @@
 //! When the next run of a schedule is overdue.
 
+use croner::Cron;
+use croner::errors::CronError;
 use croner::parser::CronParser;
+use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
 
 /// A run may take this long.
@@ -14,14 +17,29 @@ pub fn after(last: Timestamp, schedule: &str, time_zone: Option<&str>) -> Option
     by_schedule.max(last.checked_add(DAILY).ok())
 }
 
-fn next_run(last: Timestamp, schedule: &str, time_zone: Option<&str>) -> Option<Timestamp> {
+/// Returns whether a schedule is well-formed but names no date that exists, such as 30 February. Kubernetes accepts it.
+pub fn never_runs(schedule: &str) -> bool {
+    let start = Timestamp::UNIX_EPOCH.to_zoned(TimeZone::UTC);
+    parse(schedule).is_some_and(|times| {
+        matches!(
+            times.find_next_occurrence(&start, true),
+            Err(CronError::TimeSearchLimitExceeded)
+        )
+    })
+}
+
+pub fn next_run(last: Timestamp, schedule: &str, time_zone: Option<&str>) -> Option<Timestamp> {
     if let Some(interval) = schedule.strip_prefix("@every ") {
         return last.checked_add(interval.parse::<SignedDuration>().ok()?).ok();
     }
-    // Kubernetes accepts a step after a single number, as in 1/3.
-    let times = CronParser::builder().sloppy_ranges(true).build().parse(schedule).ok()?;
+    let times = parse(schedule)?;
     let last = last.in_tz(time_zone.unwrap_or("UTC")).ok()?;
     Some(times.find_next_occurrence(&last, false).ok()?.timestamp())
+}
+
+fn parse(schedule: &str) -> Option<Cron> {
+    // Kubernetes accepts a step after a single number, as in 1/3.
+    CronParser::builder().sloppy_ranges(true).build().parse(schedule).ok()
 }
 
 #[cfg(test)]

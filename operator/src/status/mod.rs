@@ -31,6 +31,7 @@ pub use backups::{NOT_CONFIGURED, Protection};
 pub use changes::failing_job;
 pub use copies::TOO_FEW_COPIES;
 pub use dependents::{Outlook, recheck_when_idle};
+pub use due::{never_runs, next_run};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use k8s_openapi::jiff::SignedDuration;
 pub use notices::{Notice, Severity, notices};

@@ -121,10 +121,16 @@ async fn a_continuous_schedule_keeps_an_archiver_and_reports_how_far_it_is() {
     assert_eq!(archiving(&world).await.unwrap(), "Starting");
     assert!(arguments(&world, "nightly-archive").starts_with(r#"["backup","archive","--cluster=g."#));
     let now_ms = k8s_openapi::jiff::Timestamp::now().as_millisecond() as u64;
-    for (age_ms, expected) in [(3_600_000, "Lagging"), (1_000, "Archiving")] {
+    for (age_ms, expected) in [(3_600_000, "Lagging"), (1_000, "AwaitingBackup")] {
+        assert!(
+            world.immediate_backups().is_empty(),
+            "the archive would not continue it"
+        );
         world.database.state().archived_ms = Some(now_ms - age_ms);
         assert_eq!(archiving(&world).await.unwrap(), expected);
     }
+    world.finish_immediate_backup().await;
+    assert_eq!(archiving(&world).await.unwrap(), "Archiving");
     world.api.store().edit(SCHEDULES, "nightly", |schedule| {
         schedule["spec"]["continuous"] = json!(false)
     });

@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use crate::backups::passes;
 use crate::world::World;
 
 pub enum Pod<'a> {
@@ -13,6 +14,8 @@ pub enum Pod<'a> {
     Succeeds(i64),
     /// It makes a backup, and then fails to delete older ones.
     Warns(&'a str),
+    /// It restores a partial backup with this remark.
+    RestoresPartial(&'a str),
 }
 
 impl World {
@@ -26,6 +29,37 @@ impl World {
         let mut job = self.object("cronjobs", cron_job)["spec"]["jobTemplate"].clone();
         job["metadata"]["name"] = json!(name);
         self.put("jobs", job);
+    }
+
+    /// Returns the names of the jobs that the schedule `nightly` has started without its CronJob.
+    pub fn immediate_backups(&self) -> Vec<String> {
+        let jobs = self.api.store().all("jobs");
+        let names = jobs
+            .iter()
+            .map(|job| job["metadata"]["name"].as_str().unwrap().to_owned());
+        names.filter(|name| name.starts_with("nightly-backup-")).collect()
+    }
+
+    /// Lets the only such job succeed, and then expire.
+    pub async fn finish_immediate_backup(&self) {
+        let [job] = self.immediate_backups().try_into().unwrap();
+        self.run_job(&job, Pod::Succeeds(0));
+        passes(self).await;
+        self.api.store().delete("jobs", &job);
+        self.api.store().delete("pods", &format!("{job}-pod"));
+    }
+
+    /// Publishes the event of a controller that the quota has refused.
+    pub fn exceed_quota(&self, plural: &str, name: &str, reason: &str) {
+        let now = k8s_openapi::jiff::Timestamp::now();
+        let event = json!({
+            "metadata": { "name": format!("{name}.{reason}") },
+            "involvedObject": { "uid": self.object(plural, name)["metadata"]["uid"] },
+            "reason": reason,
+            "message": "Error creating: forbidden: exceeded quota: small",
+            "lastTimestamp": now.strftime("%Y-%m-%dT%H:%M:%SZ").to_string(),
+        });
+        self.put("events", event);
     }
 
     pub fn run_job(&self, name: &str, pod: Pod) {
@@ -42,7 +76,7 @@ impl World {
             }
             Pod::Exits(message) => (ended(1, message), None),
             Pod::Fails(message) => (ended(1, message), Some("Failed")),
-            Pod::Succeeds(_) | Pod::Warns(_) => {
+            Pod::Succeeds(_) | Pod::Warns(_) | Pod::RestoresPartial(_) => {
                 let hours = if let Pod::Succeeds(hours) = pod { hours } else { 0 };
                 let mut report = json!({
                     "id": format!("of-{name}"), "cluster_id": self.status().cluster_id, "time": time(now - hours * 3_600),
@@ -50,6 +84,10 @@ impl World {
                 });
                 if let Pod::Warns(warning) = pod {
                     report["warning"] = json!(warning);
+                }
+                if let Pod::RestoresPartial(remark) = pod {
+                    report["state"] = json!("partial");
+                    report["remarks"] = json!([remark]);
                 }
                 (ended(0, &report.to_string()), Some("Complete"))
             }

@@ -5,11 +5,10 @@ use k8s_openapi::api::core::v1::PodSpec;
 use kube::ResourceExt;
 use serde_json::json;
 
-use super::{ARCHIVE, BACKUP, Jobs, PROMOTE, Task, add_volume, typed, with_pod_digest};
+use super::{ARCHIVE, BACKUP, FOLLOW, Jobs, PROMOTE, Task, add_volume, typed, with_pod_digest};
 use crate::crd::{Follow, KotobaBackupSchedule, Promotion};
 use crate::names::{CLIENT_PORT, PASSWORD_KEY, SCHEDULE_LABEL};
 
-const FOLLOW: &str = "follow";
 const SOURCE_CA_DIRECTORY: &str = "/etc/kotoba/source";
 
 impl Jobs<'_> {

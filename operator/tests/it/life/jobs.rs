@@ -18,6 +18,7 @@ async fn archiving(mut cluster: Value) -> World {
     world.database.state().archived_ms = Some(k8s_openapi::jiff::Timestamp::now().as_millisecond() as u64);
     settle(&mut world).await;
     edit_schedule(&world, "continuous", json!(true)).await;
+    world.finish_immediate_backup().await;
     world
 }
 
@@ -71,6 +72,59 @@ async fn a_failing_archiver_is_reported_until_it_has_run_for_a_while() {
     assert_eq!(world.api.deleted(), ["jobs nightly-archive"]);
     restart_archiver(&world, 1, json!({ "running": { "startedAt": "2020-01-01T00:00:00Z" } }));
     assert_condition(&passes(&world).await, "Archiving True Archiving", &[]);
+}
+
+#[tokio::test]
+async fn an_evicted_archiver_is_no_failure_unless_its_next_pod_is_refused() {
+    let world = archiving(json!({})).await;
+    let pod = format!("{ARCHIVER}-pod");
+    let archives = async || assert_condition(&passes(&world).await, "Archiving True Archiving", &[]);
+    world.run_job(ARCHIVER, Pod::Exits("stopped by a signal"));
+    world.api.store().edit("jobs", ARCHIVER, |job| {
+        job["metadata"]["creationTimestamp"] = json!("2020-01-01T00:00:00Z")
+    });
+    world.api.store().edit("pods", &pod, |pod| {
+        pod["status"]["phase"] = json!("Failed");
+        pod["status"]["conditions"] = json!([{ "type": "DisruptionTarget", "status": "True" }]);
+    });
+    archives().await;
+    world.api.store().delete("pods", &pod);
+    world
+        .api
+        .store()
+        .edit("jobs", ARCHIVER, |job| job["status"] = json!({ "failed": 1 }));
+    archives().await;
+
+    world.exceed_quota("jobs", ARCHIVER, "FailedCreate");
+    assert_condition(&passes(&world).await, "Archiving False Failing", &["exceeded quota"]);
+    world.run_job(ARCHIVER, Pod::LacksItsSecret);
+    let now = k8s_openapi::jiff::Timestamp::now().to_string();
+    edit_containers(&world, ARCHIVER, |containers| {
+        containers[0]["state"] = json!({ "running": { "startedAt": now } })
+    });
+    archives().await;
+}
+
+#[tokio::test]
+async fn an_archive_that_begins_anew_or_has_lost_changes_gets_a_new_backup() {
+    let world = archiving(json!({})).await;
+    let gets_backup = async || {
+        assert_condition(&passes(&world).await, "Archiving False AwaitingBackup", &[]);
+        world.finish_immediate_backup().await;
+        assert_condition(&passes(&world).await, "Archiving True Archiving", &[]);
+        assert!(world.immediate_backups().is_empty());
+    };
+    edit_schedule(&world, "continuous", json!(false)).await;
+    edit_schedule(&world, "continuous", json!(true)).await;
+    gets_backup().await;
+
+    let now_ms = k8s_openapi::jiff::Timestamp::now().as_millisecond() as u64;
+    for archived_ms in [now_ms - 2 * 86_400_000, now_ms] {
+        assert!(world.immediate_backups().is_empty());
+        world.database.state().archived_ms = Some(archived_ms);
+        passes(&world).await;
+    }
+    gets_backup().await;
 }
 
 #[tokio::test]

@@ -71,7 +71,8 @@ pub async fn read_kubernetes(
         .recovery
         .as_ref()
         .map(|recovery| recovery.state != RecoveryState::Done);
-    let is_recovering = was_recovering.unwrap_or(cluster.recovery.is_some());
+    // The job reports after the cluster has opened.
+    let is_recovering = was_recovering == Some(true) || cluster.recovery.is_some();
     let mut conditions = recorded.conditions.iter();
     let may_follow =
         cluster.follow.is_some() || conditions.any(|condition| condition.type_ == ConditionType::Following.as_str());

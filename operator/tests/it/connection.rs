@@ -86,7 +86,8 @@ async fn the_network_policy_is_limited_or_left_out_and_so_is_the_budget() {
         others.map(|rule| json!([rule["from"], ports(rule)])).collect::<Value>()
     };
     let shop = json!([{ "podSelector": { "matchLabels": { "app": "shop" } } }]);
-    let jobs = json!([[{ "podSelector": { "matchLabels": { "kotoba.dev/job-of": "g" } } }], [7700]]);
+    let followers = json!({ "podSelector": { "matchLabels": { "kotoba.dev/task": "follow" } } });
+    let jobs = json!([[{ "podSelector": { "matchLabels": { "kotoba.dev/job-of": "g" } } }, followers], [7700]]);
     assert_eq!(admitted(shop.clone()).await, json!([jobs, [shop, [7700, 7680, 7687]]]));
     assert_eq!(admitted(json!([])).await, json!([jobs]));
     world.edit_spec(|spec| {

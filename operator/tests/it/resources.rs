@@ -401,7 +401,7 @@ async fn a_generated_password_outlives_its_resource_and_can_be_replaced() {
     world.apply(USERS, "app", json!({ "passwordSecret": "app" }));
     world.pass_over_resources().await;
     let password = password_of(&world, "app");
-    assert!(owners("app").is_null());
+    assert_eq!(owners("app"), json!([]));
     world.api.store().delete(USERS, "app");
     world.pass_over_resources().await;
     world.apply(USERS, "app", json!({ "passwordSecret": "app" }));

@@ -189,7 +189,7 @@ async fn the_only_member_keeps_its_data_when_karpenter_removes_its_node() {
         .store()
         .edit("nodes", "node-0", |node| node["spec"]["taints"] = taints);
     world.pass().await.unwrap();
-    assert_eq!(world.object("poddisruptionbudgets", "g")["spec"]["minAvailable"], 1);
+    assert!(!may_evict(&world, "g-0"));
     world.run_until_ready().await;
     assert_eq!(nodes_of_pods(&world), ["node-1"]);
 }

@@ -196,6 +196,9 @@ pub struct BackupsArgs {
     /// Delete the backup with this id from the store, and list only that
     #[arg(long, value_name = "ID")]
     pub delete: Option<String>,
+    /// Delete it even if no other backup takes its place
+    #[arg(long, requires = "delete")]
+    pub force: bool,
     /// The image of the database with which the store is read. Default: that of the last backups
     #[arg(long)]
     pub image: Option<String>,

@@ -113,6 +113,7 @@ pub async fn list(kubernetes: &Kubernetes, args: BackupsArgs) -> Result<Vec<Reco
     let task = if args.delete.is_some() { "delete" } else { "list" };
     let mut arguments = Vec::from([BACKUP, task, "--output=json"].map(str::to_owned));
     arguments.extend(args.delete.map(|id| format!("--backup={id}")));
+    arguments.extend(args.force.then(|| "--force".to_owned()));
     let (mut job, owner) = job_on_store(kubernetes, (&args.store, args.image), task, arguments).await?;
     let spec = job.spec.get_or_insert_default();
     spec.active_deadline_seconds = Some(args.store.wait.timeout_s.into());

@@ -110,11 +110,24 @@ async fn rotate_key(trial: &mut Trial, s3: &mut S3, schedule: &Resource) -> Resu
 
 async fn look_at_it(trial: &Trial) -> Result<()> {
     let name = trial.installation.cluster;
-    let listed: Value = serde_json::from_str(&plugin(trial, "backups", &["-o", "json"]).await?)?;
+    let printed = plugin(trial, "backups", &["-o", "json"]).await?;
+    let listed: Value = serde_json::from_str(printed.lines().last().context("no backup is listed")?)?;
     say(listed.to_string());
     ensure!(
         listed["recoverable_until"].as_str() > listed["time"].as_str(),
         "{listed}"
+    );
+    let oldest: Value = serde_json::from_str(printed.lines().next().unwrap_or_default())?;
+    plugin(
+        trial,
+        "backups",
+        &["--delete", oldest["id"].as_str().unwrap_or_default()],
+    )
+    .await?;
+    let left = plugin(trial, "backups", &["-o", "json"]).await?;
+    ensure!(
+        left.lines().count() + 1 == printed.lines().count(),
+        "the store has {left}"
     );
     for (flags, words) in [
         (&["--tail=1000"], "serving clients"),

@@ -53,7 +53,8 @@ async fn pods(trial: &Trial) -> Result<Vec<String>> {
     let listed = Kubectl::find(trial).await?.run(command).await?;
     let own = listed
         .lines()
-        .filter(|line| line.starts_with(trial.installation.cluster));
+        // The new operator starts the schedule's first backup.
+        .filter(|line| line.starts_with(trial.installation.cluster) && !line.contains("-backup-"));
     Ok(own
         .map(|line| Vec::from_iter(line.split_whitespace()).join(" "))
         .collect())

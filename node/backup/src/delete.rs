@@ -76,8 +76,15 @@ async fn lacking_replacement(
         )));
     };
     let own_end_ms = reach(store, std::slice::from_ref(backup)).await?.pop().flatten();
-    let archived_ms = reach(store, &others).await?.into_iter().flatten();
-    let saved_ms = others.iter().filter_map(Listed::head).map(|head| head.time_ms as u64);
+    // A cluster that was restored from this one lacks the changes after its restore, however late its backups are.
+    let own = Vec::from_iter(
+        others
+            .iter()
+            .filter(|other| other.cluster_id == backup.cluster_id)
+            .cloned(),
+    );
+    let archived_ms = reach(store, &own).await?.into_iter().flatten();
+    let saved_ms = own.iter().filter_map(Listed::head).map(|head| head.time_ms as u64);
     if own_end_ms > archived_ms.chain(saved_ms).max() {
         return Ok(Some(
             "the newest archived changes can be restored from no other backup".to_owned(),

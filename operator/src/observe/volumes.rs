@@ -66,16 +66,17 @@ pub(super) async fn locate(
     Ok(())
 }
 
-/// Returns whether a partition may stop or be lost with one member, now or as soon as the spec is carried out.
+/// Returns whether a partition may stop or be lost with one member.
 pub fn has_few_copies(cluster: &ValidatedCluster, recorded: &KotobaClusterStatus) -> bool {
     let present = recorded
         .partitions
         .as_ref()
         .and_then(|partitions| partitions.replication_factor);
-    let present = present.and_then(|factor| u32::try_from(factor).ok());
-    let wanted = Some(cluster.replication_factor).filter(|factor| *factor > 0);
-    let mut counts = [cluster.replicas].into_iter().chain(present.or(wanted));
-    counts.any(|count| count < SAFE_COPIES)
+    let wanted = match cluster.replication_factor {
+        0 => cluster.replicas,
+        factor => factor,
+    };
+    present.map_or(wanted, i32::unsigned_abs) < SAFE_COPIES
 }
 
 /// Returns whether the volume of a claim is tied to a Kubernetes node that is gone. Without the rights to tell, it is not.

@@ -84,7 +84,7 @@ pub(super) fn take_out(
         through: catalogue.answered_by,
         slot,
         member_id: member.id,
-        may_lower_copies: cluster.replicas < catalogue.replication_factor,
+        may_lower_copies: false,
     };
     match member.state {
         MemberState::Draining if member.drained => Next::step(activity, Step::Remove(step)),

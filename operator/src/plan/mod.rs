@@ -347,6 +347,10 @@ pub fn plan(cluster: &ValidatedCluster, observed: &Observed) -> Plan {
     let slots = slots(with_spare, observed);
     let growth = volumes::growth(cluster, observed, slots);
     let mut next = next(with_spare, observed, slots, moving);
+    // The spare member of a move does not count here.
+    if let (Some(Step::Drain(step)), Some(catalogue)) = (&mut next.step, observed.database.catalogue()) {
+        step.may_lower_copies = cluster.replicas < catalogue.replication_factor;
+    }
     if next.is_rest() && !growth.is_empty() {
         next.activity = Activity::ResizingVolumes;
     }

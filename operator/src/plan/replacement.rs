@@ -9,7 +9,7 @@ use k8s_openapi::jiff::SignedDuration;
 use super::{Activity, ClaimStep, Next, Occupant, Places, Predicate, Step, departure, growth, occupant, seen_in};
 use crate::crd::{Health, MemberState, ReplacementMode};
 use crate::names::REPLACE_ANNOTATION;
-use crate::observe::{Catalogue, Member, Observed};
+use crate::observe::{Catalogue, Member, MoveCause, Observed};
 use crate::validate::{SAFE_COPIES, ValidatedCluster};
 
 /// What the first replacement that is asked for wants next; none where none is.
@@ -63,7 +63,7 @@ fn lost<'a>(
     }
 }
 
-/// By annotation, by a drain, by an earlier step of ours, or because it has been lost for long enough.
+/// By annotation, by a drain, by the retirement of its node, by an earlier step of ours, or because it has been lost for long enough.
 fn is_asked_for(cluster: &ValidatedCluster, observed: &Observed, slot: u32, member: &Member) -> bool {
     let begun = departure::is_own(observed, member);
     let by_policy = match cluster.replacement.mode {
@@ -71,7 +71,8 @@ fn is_asked_for(cluster: &ValidatedCluster, observed: &Observed, slot: u32, memb
         ReplacementMode::Automatic => lost_for(cluster, observed, slot, member)
             .is_some_and(|lost| lost.as_secs() >= i64::from(cluster.replacement.after_seconds)),
     };
-    cluster.replace.contains(&member.id) || member.state == MemberState::Draining || begun || by_policy
+    let is_retired = (observed.claim(slot)).is_some_and(|claim| claim.move_cause == Some(MoveCause::Node));
+    cluster.replace.contains(&member.id) || is_retired || member.state == MemberState::Draining || begun || by_policy
 }
 
 /// For how long the slot has shown this member as lost; none if it did not at the last look.

@@ -56,6 +56,9 @@ impl StorageEdit<'_> {
         } else if claim.move_cause == Some(MoveCause::Autoscaler) {
             // The cluster autoscaler removes its taint after two minutes and tries again later, so a longer move would never end.
             claim.move_cause
+        } else if claim.is_stranded {
+            // The taint has gone with its node, which may have been deleted as soon as it was drained.
+            claim.move_cause.filter(|cause| *cause == MoveCause::Node)
         } else {
             claim.node_removal
         }

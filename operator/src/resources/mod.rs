@@ -93,6 +93,9 @@ pub async fn reconcile_resources(name: &ClusterName, context: &Context) -> Resul
         Err(wait) => {
             progress.report_wait(context, &databases, &wait).await;
             progress.report_wait(context, &users, &wait).await;
+            for user in users.living().filter(|user| !user.is_guest()) {
+                progress.note(secrets::disown_password(&context.client, user).await);
+            }
             progress.is_waiting |= has_resources && matches!(wait, Wait::Passing(_));
             let is_gone = matches!(wait, Wait::NoCluster(_));
             if is_gone {

@@ -7,7 +7,7 @@ use k8s_openapi::jiff::Timestamp;
 use kotoba_proto::v1::ManagedUser;
 use kotoba_tls::files::CA;
 use kotoba_tls::{Identity, is_issued_by};
-use kube::{Resource, ResourceExt};
+use kube::{Client, Resource, ResourceExt};
 
 use super::cluster::Reached;
 use super::kinds::Managed;
@@ -22,7 +22,7 @@ use crate::names::{
 };
 use crate::observe::{SeenSecret, password_digest, read_secret, seen_secret};
 use crate::plan::{GENERATED, SECRET_AWAITED_FOR, is_usable_password, password_problem};
-use crate::reconcile::still_leading;
+use crate::reconcile::{Error, still_leading};
 use crate::status::Verdict;
 
 const UNUSABLE: &str = "SecretUnusable";
@@ -83,6 +83,24 @@ pub(super) async fn keep_password(
     let mark = if seen.is_own { GENERATED } else { "" };
     let source = format!("{of_secret}{}/{}{mark}", seen.uid, seen.version);
     Ok(Password { text, source })
+}
+
+/// Removes the owners that earlier releases gave to a generated password. A lost cluster is deleted without being reached again.
+pub(super) async fn disown_password(client: &Client, resource: &KotobaUser) -> Result<(), Error> {
+    let (Some(name), Some(namespace)) = (&resource.spec.password_secret, resource.namespace()) else {
+        return Ok(());
+    };
+    let seen = read_secret(client, &namespace, name, (USER_LABEL, &resource.name_any())).await?;
+    if let Some(seen) = seen.filter(|seen| seen.is_own && foreign_owners(seen) != seen.owners) {
+        let change = NewOwners {
+            secret: name.clone(),
+            owners: foreign_owners(&seen),
+            version: seen.version,
+            metadata: Metadata::default(),
+        };
+        set_owners(client, &namespace, &change).await?;
+    }
+    Ok(())
 }
 
 pub(super) async fn keep_certificate(

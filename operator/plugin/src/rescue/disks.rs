@@ -21,6 +21,8 @@ use crate::wait::{Seen, until};
 const DISK_OPENS_WITHIN: WaitArgs = WaitArgs { timeout_s: 180 };
 /// `kotoba disk serve` says this of a volume that has never had a member.
 const EMPTY: &str = "is an empty disk";
+/// `kotoba disk copy` says this if an earlier job has completed the copy.
+const COPIED: &str = "the folder exists";
 
 /// Returns the claims of the members and of the read replicas.
 pub async fn list(kubernetes: &Kubernetes, cluster: &str) -> Result<Vec<PersistentVolumeClaim>, Error> {
@@ -142,6 +144,7 @@ async fn copy(
         pods.cluster()
     );
     match job::wait_for(kubernetes, owner, &work, wait).await {
+        Err(Error::Failed(cause)) if cause.contains(COPIED) => Ok(true),
         Err(Error::Failed(cause)) => Err(unreadable(cause)),
         ended => ended.map(|_| true),
     }

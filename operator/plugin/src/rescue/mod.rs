@@ -114,6 +114,11 @@ async fn check_may_stop(kubernetes: &Kubernetes, cluster: &KotobaCluster, args: 
             "the operator cannot stop the members of {name}: remove the annotation {PAUSED_ANNOTATION}"
         )));
     }
+    if cluster.spec.replicas == 0 {
+        return Err(Error::Refused(format!(
+            "the new cluster would have no members: set spec.replicas of {name} to their number, and spec.suspend to true"
+        )));
+    }
     if !args.backup_only {
         let (api, trial) = (kubernetes.api::<KotobaCluster>(), DeleteParams::default().dry_run());
         api.delete(name, &trial)

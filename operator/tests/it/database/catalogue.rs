@@ -350,13 +350,13 @@ impl State {
         Ok(id)
     }
 
-    pub(super) fn drain(&mut self, id: u64, then_remove: bool) -> Result<(), Status> {
+    pub(super) fn drain(&mut self, id: u64, then_remove: bool, lower_copies: bool) -> Result<(), Status> {
         if self.refuses_drains {
             return Err(refused("a rule says no"));
         }
         let remaining = self.well_without(id);
         let is_all_well = self.current().all(|(_, member)| self.runs(member));
-        if self.is_factor_automatic && is_all_well && remaining > 0 {
+        if self.is_factor_automatic && is_all_well && remaining > 0 && lower_copies {
             self.replication_factor = self.replication_factor.min(remaining);
         }
         let enough = remaining >= self.replication_factor;
@@ -418,7 +418,7 @@ impl State {
                 Err(refused("it has failed and replicas are left on it: drain it"))
             }
             Standing::Joining | Standing::Active | Standing::Draining { .. } | Standing::Removed => {
-                self.drain(id, true)
+                self.drain(id, true, true)
             }
         }
     }

@@ -153,8 +153,10 @@ impl AdminService for Process {
 
     async fn drain(&self, request: Request<v1::DrainRequest>) -> Result<Response<v1::DrainResponse>, Status> {
         drop(self.serving()?);
-        let id = request.into_inner().member_id;
-        self.database.write(|state| state.drain(id, false))?;
+        let request = request.into_inner();
+        let id = request.member_id;
+        self.database
+            .write(|state| state.drain(id, false, request.lower_copies))?;
         let progress = Some(self.database.state().progress(id));
         Ok(Response::new(v1::DrainResponse { progress }))
     }

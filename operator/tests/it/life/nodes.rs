@@ -133,6 +133,33 @@ async fn a_member_leaves_a_marked_node_while_the_budget_holds_the_drain_back() {
 }
 
 #[tokio::test]
+async fn a_member_that_is_evicted_before_its_move_is_replaced_even_if_its_node_is_deleted() {
+    for is_deleted in [false, true] {
+        let mut world = on_local_volumes(json!({ "replicas": 3 })).await;
+        taint(&world, "kotoba.dev/remove");
+        world.delete_pod("g-1");
+        world.tick().await;
+        world.pass().await.unwrap();
+        if is_deleted {
+            delete_node(&world, 1);
+        }
+        settle(&mut world).await;
+        world.run_until_ready().await;
+        assert!(member_ids(&world).len() == 3 && !member_ids(&world).contains(&2));
+    }
+}
+
+#[tokio::test]
+async fn a_scale_in_to_two_members_ends_although_one_of_them_has_to_move() {
+    let mut world = on_local_volumes(json!({ "replicas": 3 })).await;
+    taint(&world, "kotoba.dev/remove");
+    world.edit_spec(|spec| spec["replicas"] = json!(2));
+    settle(&mut world).await;
+    world.run_until_ready().await;
+    assert!(member_ids(&world).len() == 2 && !member_ids(&world).contains(&2));
+}
+
+#[tokio::test]
 async fn removing_a_taint_cancels_the_move_only_if_a_person_has_set_it() {
     for (key, stays) in [("kotoba.dev/remove", true), ("ToBeDeletedByClusterAutoscaler", false)] {
         let mut world = on_local_volumes(json!({ "replicas": 3 })).await;

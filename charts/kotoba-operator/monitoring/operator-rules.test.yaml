@@ -147,13 +147,15 @@ tests:
             exp_annotations:
               summary: "c does not keep up with its source"
               description: "Its condition Following names the cause and the remedy."
-  - name: the reason Starting of Archiving raises an alert, and Suspended does not
+  - name: the reason Starting of Archiving raises an alert, and Suspended and AwaitingBackup do not
     interval: 1m
     input_series:
       - {series: 'kotoba_cluster_condition{namespace="n", name="c", condition="Archiving"}', values: '0x3'}
       - {series: 'kotoba_cluster_condition_reason{namespace="n", name="c", condition="Archiving", reason="Starting"}', values: '1x3'}
       - {series: 'kotoba_cluster_condition{namespace="n", name="d", condition="Archiving"}', values: '0x3'}
       - {series: 'kotoba_cluster_condition_reason{namespace="n", name="d", condition="Archiving", reason="Suspended"}', values: '1x3'}
+      - {series: 'kotoba_cluster_condition{namespace="n", name="e", condition="Archiving"}', values: '0x3'}
+      - {series: 'kotoba_cluster_condition_reason{namespace="n", name="e", condition="Archiving", reason="AwaitingBackup"}', values: '1x3'}
     alert_rule_test:
       - {eval_time: 2m, alertname: KotobaArchiveStopped, exp_alerts: []}
       - eval_time: 3m

@@ -80,7 +80,7 @@ groups:
           summary: "{{ $labels.name }} does not keep up with its source"
           description: "Its condition Following names the cause and the remedy."
       - alert: KotobaArchiveStopped
-        expr: max by (namespace, name) (kotoba_cluster_condition{condition="Archiving"}) == 0 unless on (namespace, name) kotoba_cluster_condition_reason{condition="Archiving", reason=~"Suspended|WaitingForCluster"}
+        expr: max by (namespace, name) (kotoba_cluster_condition{condition="Archiving"}) == 0 unless on (namespace, name) kotoba_cluster_condition_reason{condition="Archiving", reason=~"Suspended|WaitingForCluster|AwaitingBackup"}
         for: 3m
         labels: {severity: critical}
         annotations:

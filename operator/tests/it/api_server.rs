@@ -468,7 +468,7 @@ fn merged(before: Option<&Value>, path: &Path, mut body: Value) -> Value {
     }
     let spec = object["spec"].clone();
     // Its one manager applies the whole selector, so what is left out goes.
-    if path.key.0 == "services" && before.is_some() {
+    if matches!(path.key.0.as_str(), "services" | "poddisruptionbudgets") && before.is_some() {
         object["spec"]["selector"] = json!({});
     }
     // The same holds for the annotations of a pod template.

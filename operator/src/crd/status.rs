@@ -94,6 +94,10 @@ pub struct KotobaClusterStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scale: Option<AppliedScale>,
 
+    /// The release that the members run. During an upgrade, both releases are listed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub release: Option<String>,
+
     /// The state of the last upgrade, including whether spec.image can still be set back to the previous release.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub upgrade: Option<UpgradeSummary>,
@@ -329,6 +333,9 @@ pub struct UpgradeSummary {
     /// Whether a downgrade is still possible. After the upgrade is finished, this is false, and a pod with an older
     /// image does not start.
     pub can_go_back: bool,
+    /// For how long a downgrade stays possible, in words: "for 23 h", "until finished" or "no".
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rollback: Option<String>,
     /// What the upgrade waits for, and what finishes it.
     pub message: String,
 }

@@ -274,6 +274,12 @@ fn catalogue(slot: u32, answer: v1::GetStatusResponse) -> Catalogue {
         upgrade: answer.upgrade.map(|upgrade| UpgradeSummary {
             level: upgrade.level.into(),
             can_go_back: upgrade.can_go_back,
+            rollback: Some(match upgrade.finishes_in_s.map(|seconds| seconds / 3600) {
+                _ if !upgrade.can_go_back => "no".to_owned(),
+                None => "until finished".to_owned(),
+                Some(0) => "for less than 1 h".to_owned(),
+                Some(hours) => format!("for {hours} h"),
+            }),
             message: upgrade.message,
         }),
         rebalance: Rebalance {

@@ -1,5 +1,7 @@
 //! One summary per slot. What the database cannot tell now is `Unknown`; ids that were once seen stay.
 
+use std::collections::BTreeSet;
+
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use crate::apply::{Applied, Done, StepOutcome};
@@ -53,6 +55,15 @@ fn blank(cluster: &ValidatedCluster, observed: &Observed, slot: u32) -> MemberSu
         replicas: 0,
         leaders: 0,
     }
+}
+
+/// Returns the releases that the processes run, or the recorded ones while none answers.
+pub(super) fn release(observed: &Observed) -> Option<String> {
+    let versions = BTreeSet::from_iter(observed.identities().map(|(_, identity)| identity.version.as_str()));
+    if versions.is_empty() {
+        return observed.recorded.release.clone();
+    }
+    Some(Vec::from_iter(versions).join(","))
 }
 
 /// Since when each is what it is: from the last status where it says the same.

@@ -194,6 +194,7 @@ pub fn derive(
             },
             _ => applied_scale(cluster, observed),
         }),
+        release: members::release(observed),
         upgrade: view
             .current()
             .map_or(&before.upgrade, |catalogue| &catalogue.upgrade)

@@ -314,6 +314,12 @@ async fn apply(
     context: &Context,
 ) -> Result<(Applied, String), Error> {
     let client = &context.client;
+    let applier = Applier {
+        client,
+        cluster: &valid.name,
+        history: &context.apply_history,
+        versions: &observed.optional.versions,
+    };
     let mut refusals = Refusals::default();
     let mut growth_refusals = Vec::new();
     let (mut set_is_unseen, mut wrote_secrets, mut access_failure) = (false, false, None);
@@ -338,12 +344,6 @@ async fn apply(
     if !plan.hold_objects {
         let objects = build(valid, observed, plan, &context.platform);
         let secrets = secrets::build(valid, observed, plan)?;
-        let applier = Applier {
-            client,
-            cluster: &valid.name,
-            history: &context.apply_history,
-            versions: &observed.optional.versions,
-        };
         wrote_secrets = apply_secrets(&applier, &secrets, &mut refusals).await?;
         access_failure = change_access(&context.admin, &valid.name, observed, &plan.access.changes).await;
         mark_claims(client, &valid.name, &plan.marks, &mut refusals).await?;
@@ -385,7 +385,7 @@ async fn apply(
         let is_safe =
             |change: &&ReadReplicaChange| !refusals.of_pods || !matches!(change, ReadReplicaChange::RecreateSet { .. });
         let changes = &Vec::from_iter(plan.read_replicas.changes.iter().filter(is_safe).cloned());
-        let applying = apply_read_replicas(client, &context.admin, &valid.name, observed, &objects, changes);
+        let applying = apply_read_replicas(&applier, &context.admin, observed, &objects, changes);
         read_replica_failures = Box::pin(applying).await?;
     }
     let (retention_failure, follow_job_failure) = Box::pin(apply_changes(valid, observed, plan, context)).await?;

@@ -38,7 +38,7 @@
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [get, list, watch, create, patch, delete]
-# Deleted to be made anew from a newer template, one at a time. Created only as a dry run, to have spec.podTemplate judged.
+# Deleted to be made anew from a newer template, one at a time. Created only as a dry run, before a pod is stopped.
 # Patched only with the annotation that keeps Karpenter from removing the node of a local volume.
 - apiGroups: [""]
   resources: [pods]

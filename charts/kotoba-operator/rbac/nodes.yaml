@@ -3,7 +3,8 @@
 - apiGroups: [""]
   resources: [nodes]
   verbs: [get, list, watch]
-# A volume is read only if its pod has no node, must leave it or is on one of Karpenter, to tell whether the volume is tied to that node.
+# A volume is read only if its pod has no node, must leave it, is on one of Karpenter or is to be restarted on a cordoned one, to
+# tell whether the volume is tied to that node.
 - apiGroups: [""]
   resources: [persistentvolumes]
   verbs: [get]

@@ -27,8 +27,8 @@ pub async fn suspend(trial: &mut Trial) -> Result<()> {
     resource.edit(&json!({"spec": {"suspend": true}})).await?;
     operator::kill(trial).await?;
     trial.pods().wait_for_none(STOP_LIMIT).await?;
-    for condition in ["Ready", "Available"] {
-        let suspended = (condition, "False", "Suspended");
+    for (condition, status) in [("Ready", "True"), ("Available", "False")] {
+        let suspended = (condition, status, "Suspended");
         say(resource.wait_for_reason(suspended, STOP_LIMIT).await?);
     }
     let left = volume_claims(&trial.kube, trial.installation.namespace).await?;

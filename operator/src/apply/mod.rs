@@ -13,12 +13,14 @@ mod objects;
 mod outcome;
 mod owners;
 mod protection;
+mod quota;
 mod read_replicas;
 mod refusals;
 mod resize;
 mod security;
 mod status;
 mod step;
+mod successor;
 mod unchanged;
 
 pub use changes::{keep_job, set_retention};

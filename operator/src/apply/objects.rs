@@ -3,20 +3,16 @@
 use k8s_openapi::NamespaceResourceScope;
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::batch::v1::Job;
-use k8s_openapi::api::core::v1::Pod;
 use kube::api::{Api, DeleteParams, Patch, PatchParams, PostParams, Preconditions};
 use kube::{Client, Resource, ResourceExt};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt::Debug;
 
-use super::{Applier, Error, Refusals};
+use super::{Applier, Error, Refusals, successor};
 use crate::build::Objects;
 use crate::names::OPERATOR;
 use crate::observe::{Observed, SeenJob};
-
-/// In the refusal of a pod that would be one too many. A pod that replaces another is not.
-const OVER_QUOTA: &str = "exceeded quota";
 
 /// Applies all objects in order, and notes what Kubernetes refuses; the first that fails otherwise ends it.
 ///
@@ -59,17 +55,20 @@ pub async fn apply_objects(
     if let Some(job) = &objects.restore_job {
         refusals.note(create(client, job).await)?;
     }
+    let mut may_change_set = account.is_some() && settings.is_some() && peers.is_some();
+    let mut has_successor = true;
+    if let Some(dry_run) = objects.dry_run.as_ref().filter(|_| may_change_set) {
+        has_successor = successor::is_admitted(client, &dry_run.successor, refusals).await?;
+        may_change_set = has_successor || !dry_run.is_new_recipe;
+        if has_successor && dry_run.stops_member {
+            has_successor = successor::has_node(client, &dry_run.successor, refusals).await?;
+        }
+    }
     let mut set = None;
-    if account.is_some()
-        && settings.is_some()
-        && peers.is_some()
-        && refusals
-            .note(dry_run(client, &cluster.namespace, objects.dry_run.as_ref()).await)?
-            .is_some()
-    {
+    if may_change_set {
         set = refusals.note(applier.apply(&objects.stateful_set).await)?;
     }
-    refusals.of_pods = set.is_none();
+    refusals.of_pods = set.is_none() || !has_successor;
     let is_unseen = |set: StatefulSet| {
         let seen = set.status.as_ref().and_then(|status| status.observed_generation);
         seen < set.metadata.generation
@@ -94,27 +93,6 @@ where
 
 pub async fn delete_job(client: &Client, namespace: &str, job: &SeenJob) -> Result<(), Error> {
     apply_or_delete::<Job>(client, None, (namespace, &job.name, Some(&job.uid))).await
-}
-
-async fn dry_run(client: &Client, namespace: &str, pod: Option<&Pod>) -> Result<(), Error> {
-    let Some(pod) = pod else { return Ok(()) };
-    let params = PostParams {
-        dry_run: true,
-        field_manager: Some(OPERATOR.to_owned()),
-    };
-    match Api::<Pod>::namespaced(client.clone(), namespace)
-        .create(&params, pod)
-        .await
-    {
-        Ok(_) => Ok(()),
-        // The quota is asked last, so all else has passed.
-        Err(kube::Error::Api(status)) if status.message.contains(OVER_QUOTA) => Ok(()),
-        Err(source) => Err(Error::Object {
-            kind: "Pod".to_owned(),
-            name: "from spec.podTemplate".to_owned(),
-            source,
-        }),
-    }
 }
 
 /// An object that is not wanted is deleted, if the cluster has one: the very one that was seen.

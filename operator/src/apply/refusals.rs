@@ -31,13 +31,13 @@ impl Refusals {
         }
     }
 
-    /// Whether a step can be done all the same. A pod that serves is not given up for one that may never come; one that does
-    /// nothing for the database is.
+    /// Whether a step can be done all the same. A pod that runs is not given up for one that may never come, because its
+    /// member may vote and hold copies although it is not ready.
     pub fn allow(&self, step: &Step, observed: &Observed) -> bool {
         match step {
             // A disk becomes a member's only behind a note of it on its claim.
             Step::Bootstrap(_) | Step::Join(_) => !self.of_marks,
-            Step::DeletePod(step) => !self.of_pods || observed.pod(step.slot).is_none_or(|pod| !pod.ready),
+            Step::DeletePod(step) => !self.of_pods || observed.pod(step.slot).is_none_or(|pod| !pod.running),
             Step::RecreateStatefulSet(_) => !self.of_pods && !self.of_marks,
             Step::Rebalance { .. }
             | Step::Scale(_)

@@ -45,9 +45,8 @@ impl Applier<'_> {
     where
         K: Resource<Scope = NamespaceResourceScope, DynamicType = ()> + Clone + Debug + Serialize + DeserializeOwned,
     {
-        let key = format!("{} {}", K::kind(&()), object.name_any());
-        let digest = blake3::hash(&serde_json::to_vec(object).expect("an object has a JSON form"));
-        let last = (self.history.lock().get(self.cluster)).and_then(|applies| applies.get(&key).cloned());
+        let (key, digest) = identify(object);
+        let last = self.last_apply(&key);
         if last.is_some_and(|(content, version)| content == digest && self.versions.get(&key) == Some(&version)) {
             return Ok(None);
         }
@@ -59,6 +58,16 @@ impl Applier<'_> {
             .or_default()
             .insert(key, (digest, version));
         Ok(Some(applied))
+    }
+
+    /// Returns whether this process has last applied the object with the same content.
+    pub(super) fn has_applied<K: Resource<DynamicType = ()> + Serialize>(&self, object: &K) -> bool {
+        let (key, digest) = identify(object);
+        self.last_apply(&key).is_some_and(|(content, _)| content == digest)
+    }
+
+    fn last_apply(&self, key: &str) -> Option<(blake3::Hash, String)> {
+        self.history.lock().get(self.cluster)?.get(key).cloned()
     }
 
     pub(super) async fn apply_or_delete<K>(
@@ -75,4 +84,11 @@ impl Applier<'_> {
             None => apply_or_delete::<K>(self.client, None, (&self.cluster.namespace, name, uid)).await,
         }
     }
+}
+
+/// Returns `Kind name` and the digest of the content.
+fn identify<K: Resource<DynamicType = ()> + Serialize>(object: &K) -> (String, blake3::Hash) {
+    let key = format!("{} {}", K::kind(&()), object.name_any());
+    let content = serde_json::to_vec(object).expect("an object has a JSON form");
+    (key, blake3::hash(&content))
 }

@@ -5,6 +5,7 @@ mod config_map;
 mod connection_map;
 mod disruption_budget;
 mod dry_run;
+pub mod image;
 pub mod job;
 mod network_policy;
 mod peer_service;
@@ -16,10 +17,12 @@ mod stateful_set;
 
 use k8s_openapi::api::apps::v1::StatefulSet;
 use k8s_openapi::api::batch::v1::Job;
-use k8s_openapi::api::core::v1::{ConfigMap, PersistentVolumeClaim, Pod, Service, ServiceAccount};
+use k8s_openapi::api::core::v1::{ConfigMap, PersistentVolumeClaim, Service, ServiceAccount};
 use k8s_openapi::api::networking::v1::NetworkPolicy;
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{LabelSelector, ObjectMeta};
+
+pub use dry_run::{DryRun, Successor};
 
 use crate::crd::{Expose, MemberTls, Metadata, Role};
 use crate::observe::Observed;
@@ -41,8 +44,8 @@ pub struct Objects {
     pub network_policy: Option<NetworkPolicy>,
     pub disruption_budget: Option<PodDisruptionBudget>,
     pub stateful_set: StatefulSet,
-    /// The API server has to accept it before the StatefulSet is changed.
-    pub dry_run: Option<Pod>,
+    /// The API server has to accept it before the StatefulSet is changed, and before a member is stopped.
+    pub dry_run: Option<DryRun>,
     /// Where the plan wants one to be made.
     pub restore_job: Option<Job>,
     pub migration: Option<(PersistentVolumeClaim, Job)>,
@@ -82,7 +85,7 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
         external_service: cluster.expose.as_ref().filter(|_| !has_outdated_class).map(external),
         network_policy: cluster.network_policy.enabled.then(policy),
         disruption_budget: cluster.has_disruption_budget.then(budget),
-        dry_run: dry_run::build(cluster, observed, &stateful_set),
+        dry_run: dry_run::of_members(cluster, observed, plan, &stateful_set),
         restore_job: recovery.map(|recovery| jobs(cluster, observed, plan, platform).restore(recovery)),
         migration: neo4j.map(|source| jobs(cluster, observed, plan, platform).migration(source)),
         stateful_set,
@@ -113,7 +116,7 @@ fn jobs<'a>(
 ) -> job::Jobs<'a> {
     job::Jobs {
         cluster,
-        image: stateful_set::image(cluster, observed),
+        image: image::of_pods(cluster, observed),
         platform,
         has_certificate: plan.member_tls != MemberTls::Offered,
     }

@@ -53,6 +53,8 @@ pub(super) struct PodGroup {
     /// The Service whose clients are sent the addresses of the members.
     pub inside_service: Option<String>,
     pub readiness_probe: Probe,
+    /// The status of a pod gets the end of the log of a member that has failed.
+    pub keeps_last_words: bool,
 }
 
 impl PodGroup {
@@ -83,6 +85,7 @@ impl PodGroup {
                 timeout_seconds: Some(2),
                 ..probe("/readyz?in-sync", 2, 2)
             },
+            keeps_last_words: true,
             peer_service: cluster.name.peer_service(),
             inside_service: (covers_pods || !regions.is_empty()).then(|| cluster.name.name.clone()),
             regions,
@@ -165,6 +168,7 @@ fn container(cluster: &ValidatedCluster, group: &PodGroup, recipe: &Recipe) -> C
             ..Lifecycle::default()
         }),
         security_context: Some(container_security()),
+        termination_message_policy: group.keeps_last_words.then(|| "FallbackToLogsOnError".to_owned()),
         // Ten minutes: a member with much state recovers it before it serves /livez.
         startup_probe: Some(probe("/livez", 5, 120)),
         liveness_probe: Some(probe("/livez", 10, 6)),

@@ -16,11 +16,11 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{LabelSelector, ObjectMeta};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
 use super::pod::{self, PodGroup};
-use super::{client_service, metadata, network_policy, peer_service, stateful_set};
+use super::{Successor, client_service, dry_run, image, metadata, network_policy, peer_service, stateful_set};
 use crate::crd::ReclaimPolicy;
-use crate::names::{CLUSTER_LABEL, READ_GROUP_LABEL};
+use crate::names::{CLUSTER_LABEL, READ_GROUP_LABEL, RECIPE_ANNOTATION};
 use crate::observe::Observed;
-use crate::plan::Plan;
+use crate::plan::{Plan, ReadReplicaChange};
 use crate::platform::Platform;
 use crate::recipe::Recipe;
 use crate::validate::{ReadGroup, ValidatedCluster};
@@ -28,9 +28,20 @@ use crate::validate::{ReadGroup, ValidatedCluster};
 /// The two shared objects are none where the spec has no group.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ReadObjects {
-    pub groups: Vec<(StatefulSet, Service, Option<PodDisruptionBudget>)>,
+    pub groups: Vec<GroupObjects>,
     pub peer_service: Option<Service>,
     pub network_policy: Option<NetworkPolicy>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct GroupObjects {
+    pub set: StatefulSet,
+    pub service: Service,
+    pub budget: Option<PodDisruptionBudget>,
+    /// None if no pod of the group runs.
+    pub successor: Option<Successor>,
+    /// A running pod is due to be stopped, by Kubernetes or by this pass.
+    pub replaces_pods: bool,
 }
 
 pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platform: &Platform) -> ReadObjects {
@@ -40,11 +51,18 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
         let service = selecting(cluster, service, &group.object_name, selector(cluster, group));
         let has_budget =
             cluster.has_disruption_budget && !observed.read_replicas.budgets_of_users.contains(&group.object_name);
-        (
-            set(cluster, group, observed, plan, platform),
+        let set = set(cluster, group, observed, plan, platform);
+        let running = running_pods(group, observed);
+        let due = running.iter().rfind(|pod| is_due(pod, &set, observed, plan));
+        let seen = observed.read_replicas.sets.get(&group.object_name);
+        let replaced = due.or(running.last()).filter(|_| !cluster.suspend);
+        GroupObjects {
+            successor: replaced.and_then(|pod| dry_run::successor(cluster, &set, Some(pod.clone()))),
+            replaces_pods: due.is_some() || seen.is_some_and(|set| set.is_rolling),
+            set,
             service,
-            has_budget.then(|| budget(cluster, group)),
-        )
+            budget: has_budget.then(|| budget(cluster, group)),
+        }
     };
     let policy = || {
         let mut policy = network_policy::build(cluster, platform.namespace.as_deref());
@@ -64,6 +82,25 @@ pub fn build(cluster: &ValidatedCluster, observed: &Observed, plan: &Plan, platf
         }),
         network_policy: (is_wanted && cluster.network_policy.enabled).then(policy),
     }
+}
+
+fn running_pods(group: &ReadGroup, observed: &Observed) -> Vec<String> {
+    let runs = |name: &String| {
+        let slot = observed.read_replicas.slots.get(name);
+        slot.and_then(|slot| slot.pod.as_ref()).is_some_and(|pod| pod.running)
+    };
+    group.pods().filter(runs).collect()
+}
+
+/// Returns whether a pod has another recipe than its StatefulSet, or is to get a new disk.
+fn is_due(name: &str, set: &StatefulSet, observed: &Observed, plan: &Plan) -> bool {
+    let metadata = set.spec.as_ref().and_then(|spec| spec.template.metadata.as_ref());
+    let wanted =
+        metadata.and_then(|metadata| Recipe::from_text(metadata.annotations.as_ref()?.get(RECIPE_ANNOTATION)?));
+    let slot = observed.read_replicas.slots.get(name);
+    let mut changes = plan.read_replicas.changes.iter();
+    slot.and_then(|slot| slot.pod.as_ref()?.recipe.as_ref()) != wanted.as_ref()
+        || changes.any(|change| matches!(change, ReadReplicaChange::Renew { pod, .. } if pod == name))
 }
 
 fn budget(cluster: &ValidatedCluster, group: &ReadGroup) -> PodDisruptionBudget {
@@ -129,7 +166,7 @@ fn set(
     let running = seen.and_then(|set| set.recipe.as_ref()).or_else(of_pod);
     let running = running.filter(|_| group.memory_is_default);
     let compute = stateful_set::with_former_memory(&group.compute, &cluster.config, running);
-    let recipe = Recipe::of(as_group, stateful_set::image(cluster, observed), compute);
+    let recipe = Recipe::of(as_group, image::of_pods(cluster, observed), compute);
     let mut variables = stateful_set::security(cluster, observed, plan);
     variables.push(("KOTOBA_READ_REPLICA", "true".to_owned()));
     let claim = || {
@@ -190,8 +227,9 @@ fn pod_group(cluster: &ValidatedCluster, group: &ReadGroup) -> PodGroup {
         selector: matching(selector(cluster, group)),
         peer_service: cluster.name.read_peer_service(),
         regions: Vec::from_iter(group.region.clone()),
-        // Kubernetes restarts these pods whenever their template changes, so a newer operator must keep this probe.
+        // Kubernetes restarts these pods whenever their template changes, so a newer operator must keep these two fields.
         readiness_probe: pod::probe("/readyz", 5, 2),
+        keeps_last_words: false,
         inside_service: Some(group.object_name.clone()),
     }
 }

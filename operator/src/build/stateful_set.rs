@@ -15,7 +15,7 @@ use k8s_openapi::api::core::v1::{PersistentVolumeClaim, PersistentVolumeClaimSpe
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
-use super::{metadata, pod, selector, with};
+use super::{image, metadata, pod, selector, with};
 use crate::crd::{Config, MemberTls, Role};
 use crate::names::{CLOSED_BY_DEFAULT_ANNOTATION, DATA_VOLUME, TLS_DIRECTORY};
 use crate::observe::Observed;
@@ -102,7 +102,7 @@ pub(super) fn security(cluster: &ValidatedCluster, observed: &Observed, plan: &P
 }
 
 pub(super) fn recipe(cluster: &ValidatedCluster, observed: &Observed) -> Recipe {
-    Recipe::of(cluster, image(cluster, observed), compute(cluster, observed))
+    Recipe::of(cluster, image::of_pods(cluster, observed), compute(cluster, observed))
 }
 
 /// A member without a limit cannot see its request. It plans with three quarters of a large one, from its next start on.
@@ -139,16 +139,6 @@ pub(super) fn with_former_memory(wanted: &Compute, config: &Config, running: Opt
         .requests
         .extend(kept.map(|memory| ("memory".to_owned(), memory)));
     compute
-}
-
-/// The image that is named, else the one that was noted when the operator first saw the cluster: an operator that is
-/// installed anew with another default restarts no pod. Not simply the one that runs: the spec may have named that, and
-/// taken it back.
-pub(super) fn image<'a>(cluster: &'a ValidatedCluster, observed: &'a Observed) -> &'a str {
-    let running = || observed.stateful_set.as_ref()?.image.as_deref();
-    let noted = observed.recorded.default_image.as_deref();
-    let unnamed = noted.or_else(running).filter(|_| !cluster.image_is_named);
-    unnamed.unwrap_or(&cluster.image)
 }
 
 /// The claim template as it was made: Kubernetes refuses any change of it, and with it of the whole StatefulSet.

@@ -66,6 +66,8 @@ fn quantity_schema() -> Value {
         json_path = r#".status.conditions[?(@.type=="Writable")].reason"#
     ),
     printcolumn(name = "Password-Secret", type_ = "string", json_path = ".status.security.adminSecret"),
+    printcolumn(name = "Release", type_ = "string", json_path = ".status.release"),
+    printcolumn(name = "Rollback", type_ = "string", json_path = ".status.upgrade.rollback"),
     printcolumn(
         name = "Balanced",
         type_ = "string",

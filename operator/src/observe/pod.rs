@@ -19,6 +19,17 @@ const IMAGE_ERRORS: [&str; 4] = [
     "ErrImageNeverPull",
     "InvalidImageName",
 ];
+/// An error with its cause, or a panic with its place, fits into so many lines at the end of a log.
+const LAST_LINES: usize = 3;
+/// Conditions repeat the last words, and a condition is read on one line.
+const MAX_LAST_WORDS_LENGTH: usize = 600;
+
+impl Pod {
+    /// Returns what a pod tells by itself, without its Kubernetes node.
+    pub fn without_host(pod: &KubePod) -> Pod {
+        of_pod(pod, &BTreeMap::new())
+    }
+}
 
 pub(super) fn of_pod(pod: &KubePod, hosts: &BTreeMap<String, Host>) -> Pod {
     let spec = pod.spec.as_ref();
@@ -56,7 +67,7 @@ pub(super) fn of_pod(pod: &KubePod, hosts: &BTreeMap<String, Host>) -> Pod {
             .filter(|host| host.state != HostState::Gone)
             .map(|host| host.zone.clone()),
         host,
-        trouble: trouble(pod),
+        trouble: crash(pod).filter(|_| !deleting).or_else(|| trouble(pod)),
         must_leave_node: false,
         lacks_protection: false,
         is_closed_by_default: pod.annotations().contains_key(CLOSED_BY_DEFAULT_ANNOTATION),
@@ -129,6 +140,36 @@ fn resize_state(conditions: &[PodCondition]) -> Option<ResizeState> {
         Some(condition) => Some(ResizeState::Pending(text(condition))),
         None => told("PodResizeInProgress").map(|condition| ResizeState::Pending(text(condition))),
     }
+}
+
+/// Describes a container that has failed and waits for its next start. Kubernetes' own reason names only the delay.
+fn crash(pod: &KubePod) -> Option<String> {
+    all_containers(pod).find_map(|container| {
+        let state = container.state.as_ref()?;
+        let waits_for = state.waiting.as_ref().and_then(|waiting| waiting.reason.as_deref());
+        let ended = if waits_for == Some("CrashLoopBackOff") {
+            container.last_state.as_ref()?
+        } else {
+            state
+        };
+        let end = ended.terminated.as_ref().filter(|end| end.exit_code != 0)?;
+        let reason = end.reason.as_deref().unwrap_or("Error");
+        let failure = format!(
+            "container {} has failed with exit code {} ({reason})",
+            container.name, end.exit_code
+        );
+        Some(match last_words(end.message.as_deref().unwrap_or_default()) {
+            words if words.is_empty() => failure,
+            words => format!("{failure}: {words}"),
+        })
+    })
+}
+
+fn last_words(log: &str) -> String {
+    let lines = Vec::from_iter(log.lines().map(str::trim).filter(|line| !line.is_empty()));
+    let words = lines[lines.len().saturating_sub(LAST_LINES)..].join(" | ");
+    let surplus = words.chars().count().saturating_sub(MAX_LAST_WORDS_LENGTH);
+    words.chars().skip(surplus).filter(|one| !one.is_control()).collect()
 }
 
 /// Why a pod does not run: not scheduled, or one of its containers cannot start.

@@ -71,9 +71,11 @@ pub(super) fn all(view: &View<'_>) -> Vec<Condition> {
 /// The summary: what is asked for is there, serves, and nothing is left to do.
 fn ready(view: &View<'_>) -> Verdict {
     let (available, progressing, degraded) = (available(view), progressing(view), degraded(view));
+    if let Some(message) = view.waits_for(Predicate::Suspended) {
+        return suspended(view, message);
+    }
     for still in [
         Predicate::Paused,
-        Predicate::Suspended,
         Predicate::DisksNotEmpty,
         Predicate::RestoreFailed,
         Predicate::MigrationFailed,
@@ -87,7 +89,8 @@ fn ready(view: &View<'_>) -> Verdict {
     if let Some(refusal) = view.refusal() {
         return Verdict::no(REFUSED, refusal);
     }
-    if let Some(stuck) = stuck::of_resources(view).or_else(|| changes::cannot_catch_up(view)) {
+    let stuck = stuck::old_image(view).or_else(|| stuck::of_resources(view));
+    if let Some(stuck) = stuck.or_else(|| changes::cannot_catch_up(view)) {
         return Verdict::no(stuck.reason, stuck.message);
     }
     for loading in [Predicate::Restoring, Predicate::Migrating] {
@@ -126,6 +129,24 @@ fn ready(view: &View<'_>) -> Verdict {
     Verdict::yes("AllGood", format!("{wanted} of {wanted} members serve"))
 }
 
+/// Flux and Helm wait until `Ready` is true. A suspended cluster is what its spec asks for once its pods are gone.
+fn suspended(view: &View<'_>, message: &str) -> Verdict {
+    if let Some(refusal) = view.refusal() {
+        return Verdict::no(REFUSED, refusal);
+    }
+    if let Some(stuck) = stuck::old_image(view) {
+        return Verdict::no(stuck.reason, stuck.message);
+    }
+    let reason = Predicate::Suspended.as_str();
+    let left = view.observed.slots.iter().filter(|(_, seen)| seen.pod.is_some());
+    let left = Vec::from_iter(left.map(|(slot, _)| view.cluster.name.pod(*slot)));
+    if left.is_empty() {
+        Verdict::yes(reason, message)
+    } else {
+        Verdict::no(reason, format!("these pods have not stopped yet: {}", listing(left)))
+    }
+}
+
 pub(super) fn available(view: &View<'_>) -> Verdict {
     if let Some(message) = view.waits_for(Predicate::Suspended) {
         return Verdict::no("Suspended", message);
@@ -144,7 +165,7 @@ pub(super) fn available(view: &View<'_>) -> Verdict {
         return Verdict::no(Predicate::Restoring.as_str(), recovery.message);
     }
     let verdict = match view.observed.database.catalogue() {
-        Some(catalogue) => match served_by(catalogue) {
+        Some(catalogue) => match served_by(view, catalogue) {
             served if served.status == ConditionStatus::True => without_endpoints(view).unwrap_or(served),
             unserved => unserved,
         },
@@ -154,10 +175,11 @@ pub(super) fn available(view: &View<'_>) -> Verdict {
     let is_first_look = view.observed.recorded.cluster_id.is_none();
     match verdict.status {
         ConditionStatus::Unknown if is_first_look => Verdict::no("Bootstrapping", "the members are starting"),
-        ConditionStatus::False => Verdict::no(
-            verdict.reason,
-            format!("{}. {}", verdict.message, stuck::what_to_check(view)),
-        ),
+        ConditionStatus::False => {
+            let lost = stuck::lost_majority(view).map(|lost| lost.message);
+            let message = lost.unwrap_or_else(|| stuck::with_advice(view, &verdict.message));
+            Verdict::no(verdict.reason, message)
+        }
         _ => verdict,
     }
 }
@@ -175,12 +197,14 @@ fn without_endpoints(view: &View<'_>) -> Option<Verdict> {
     ))
 }
 
-fn served_by(catalogue: &Catalogue) -> Verdict {
+fn served_by(view: &View<'_>, catalogue: &Catalogue) -> Verdict {
     if !catalogue.linearizable {
-        return Verdict::no(
-            "NoQuorum",
-            "the meta group has no leader that a majority follows; if the disks of a majority are lost for good, `kotoba backup create --from-disk` saves what the others hold",
+        let message = format!(
+            "the meta group has no leader that a majority follows; if the disks of a majority are lost for good, \
+             `kubectl kotoba rescue {}` saves what the others hold",
+            view.cluster.name.name
         );
+        return Verdict::no("NoQuorum", message);
     }
     if catalogue.leaderless > 0 {
         let message = format!(
@@ -223,6 +247,9 @@ fn unserved(view: &View<'_>) -> Verdict {
 fn progressing(view: &View<'_>) -> Verdict {
     if let Some(refusal) = view.refusal() {
         return Verdict::no(REFUSED, refusal);
+    }
+    if let Some(lost) = stuck::lost_majority(view) {
+        return Verdict::no("Blocked", lost.message);
     }
     let waits = view.plan.waits.as_ref();
     let message = view
@@ -288,7 +315,10 @@ fn progressing(view: &View<'_>) -> Verdict {
         Activity::AtRest if !starting.is_empty() => {
             Verdict::yes("MembersStarting", format!("starting: {}", listing(starting)))
         }
-        Activity::AtRest => copies::difference(view).unwrap_or_else(|| Verdict::no("Reconciled", message)),
+        Activity::AtRest => stuck::old_image(view)
+            .map(|stuck| Verdict::no(stuck.reason, stuck.message))
+            .or_else(|| copies::difference(view))
+            .unwrap_or_else(|| Verdict::no("Reconciled", message)),
         Activity::Bootstrapping => Verdict::yes("Bootstrapping", message),
         Activity::ScalingOut => Verdict::yes("ScalingOut", message),
         Activity::Rebalancing => Verdict::yes("Rebalancing", message),
@@ -299,20 +329,21 @@ fn progressing(view: &View<'_>) -> Verdict {
     }
 }
 
-/// Waiting does not help, so that Flux and others that follow kstatus stop waiting. They would wait for a paused or
-/// suspended cluster for ever too.
+/// Waiting does not help, so that Flux and others that follow kstatus stop waiting. They would wait for a paused
+/// cluster for ever too.
 fn stalled(view: &View<'_>) -> Verdict {
     let progressing = progressing(view);
     let waits_for = view.plan.waits.as_ref().map(|wait| wait.predicate);
+    let lost_majority = stuck::lost_majority(view);
     let stuck = match waits_for {
-        Some(rule @ (Predicate::Paused | Predicate::Suspended)) => {
-            Some(Verdict::yes(rule.as_str(), progressing.message))
-        }
+        Some(rule @ Predicate::Paused) => Some(Verdict::yes(rule.as_str(), progressing.message)),
         _ if view.refusal().is_some() => Some(Verdict::yes(REFUSED, progressing.message)),
+        Some(Predicate::Suspended) => stuck::old_image(view),
+        _ if lost_majority.is_some() => lost_majority,
         _ if view.awaits_automatic_replacement() => None,
         Some(rule) if rule.needs_person() => Some(Verdict::yes(rule.as_str(), progressing.message)),
         _ => stuck::any(view).or_else(|| {
-            let message = format!("{}. {}", progressing.message, stuck::what_to_check(view));
+            let message = stuck::with_advice(view, &progressing.message);
             (progressing.reason == "Stalled").then(|| Verdict::yes("NoProgress", message))
         }),
     };
@@ -417,7 +448,8 @@ fn degraded(view: &View<'_>) -> Verdict {
     }
     let down = members_down(view);
     if !down.is_empty() {
-        return Verdict::yes("MembersDown", format!("not serving: {}", listing(down)));
+        let cause = stuck::waiting_pod(view).map_or(String::new(), |waiting| format!(". {waiting}"));
+        return Verdict::yes("MembersDown", format!("not serving: {}{cause}", listing(down)));
     }
     let Some(catalogue) = view.current() else {
         return unobserved(view);
@@ -539,8 +571,15 @@ fn unobserved(view: &View<'_>) -> Verdict {
 fn members_up_to_date(view: &View<'_>) -> Verdict {
     let set = view.observed.stateful_set.as_ref();
     let is_known = set.is_some_and(|set| set.present_recipe().is_some());
+    if let Some(stuck) = stuck::old_image(view) {
+        return Verdict::no(stuck.reason, stuck.message);
+    }
     if !is_known || view.applied.set_is_unseen {
-        return Verdict::unknown("NotObserved", UNSEEN);
+        let refusal = view.refusal().filter(|_| view.applied.refusals.of_pods);
+        return match refusal {
+            Some(refusal) => Verdict::unknown(REFUSED, refusal),
+            None => Verdict::unknown("NotObserved", UNSEEN),
+        };
     }
     let mut outdated = operation::outdated(view);
     outdated.reverse();

@@ -7,6 +7,7 @@ use k8s_openapi::jiff::{SignedDuration, Timestamp};
 
 use super::Verdict;
 use crate::crd::{ConditionStatus, ConditionType, KotobaCluster, condition_of, truth_of};
+use crate::plan::Predicate;
 
 /// What a resource lacks may be applied a little later by the same deployment.
 const PATIENCE: SignedDuration = SignedDuration::from_mins(2);
@@ -21,6 +22,7 @@ pub enum Outlook {
     Changing,
     /// The cluster is missing, or has been ready for a while.
     Settled,
+    /// The cluster is stalled or suspended.
     Stalled,
 }
 
@@ -32,7 +34,9 @@ impl Outlook {
         let status = cluster.status.as_ref();
         let current = status.filter(|status| status.observed_generation == cluster.metadata.generation);
         let conditions = current.map_or(&[][..], |status| &status.conditions);
-        if truth_of(conditions, ConditionType::Stalled) == ConditionStatus::True {
+        let available = condition_of(conditions, ConditionType::Available);
+        let is_suspended = available.is_some_and(|available| available.reason == Predicate::Suspended.as_str());
+        if is_suspended || truth_of(conditions, ConditionType::Stalled) == ConditionStatus::True {
             Outlook::Stalled
         } else if has_lasted(conditions, ConditionStatus::True, now) {
             Outlook::Settled

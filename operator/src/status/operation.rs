@@ -225,6 +225,12 @@ fn blocked_by(view: &View<'_>) -> Option<BlockedBy> {
         });
     }
     let wait = view.plan.waits.as_ref()?;
+    if let Some(lost) = super::stuck::lost_majority(view) {
+        return Some(BlockedBy {
+            message: lost.message,
+            ..blocked(wait)
+        });
+    }
     // Open moves, splits and merges are progress, not an obstacle, as long as they move.
     (!matches!(
         wait.predicate,

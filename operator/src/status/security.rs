@@ -149,6 +149,13 @@ pub(super) fn tls_ready(view: &View<'_>) -> Verdict {
             Verdict::yes("Rotating", "a new CA comes into use")
         }
         CertificateStep::ForClients => Verdict::yes("Loading", "members get another certificate for clients"),
+        CertificateStep::None | CertificateStep::Impossible(..) if view.observed.secrets.ca_map_is_taken => {
+            let message = format!(
+                "the ConfigMap {} belongs to something else, so clients do not find the cluster's CA in it: delete or rename it",
+                view.cluster.name.ca_map()
+            );
+            Verdict::no("ConfigMapTaken", message)
+        }
         CertificateStep::None | CertificateStep::Impossible(..) => match unloaded(view) {
             pods if pods.is_empty() => Verdict::yes(
                 "Valid",

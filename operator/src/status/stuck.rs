@@ -1,12 +1,16 @@
 //! Troubles that waiting does not end and that the plan does not wait for by name. Each message says what to do.
 
+use std::collections::BTreeSet;
+
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::SignedDuration;
 
+use super::conditions::listing;
 use super::progress::STALLED_AFTER;
 use super::verdict::Verdict;
 use super::{View, security};
-use crate::crd::{ConditionStatus, ConditionType, OperationType, condition_of};
+use crate::build;
+use crate::crd::{ConditionStatus, ConditionType, MemberState, MemberSummary, OperationType, condition_of};
 use crate::observe::Pod;
 use crate::plan::{Drift, drift};
 use crate::validate::quantity;
@@ -21,12 +25,66 @@ const OUTAGE_PATIENCE: SignedDuration = SignedDuration::from_mins(10);
 
 /// Returns the first trouble of any kind.
 pub(super) fn any(view: &View<'_>) -> Option<Verdict> {
-    of_resources(view)
+    old_image(view)
+        .or_else(|| of_resources(view))
         .or_else(|| super::changes::cannot_catch_up(view))
         .or_else(|| image(view))
         .or_else(|| security::stuck(view))
         .or_else(|| founding(view))
         .or_else(|| outage(view))
+}
+
+pub(super) fn old_image(view: &View<'_>) -> Option<Verdict> {
+    let message = build::image::refusal(view.cluster, view.observed)?;
+    Some(Verdict::yes("ImageTooOld", message))
+}
+
+/// Returns the verdict on a cluster that cannot replace its lost members, because that takes the majority which they were part of.
+pub(super) fn lost_majority(view: &View<'_>) -> Option<Verdict> {
+    if view.cluster.suspend || view.current().is_some_and(|catalogue| catalogue.leaderless == 0) {
+        return None;
+    }
+    let id = |member: &MemberSummary| u64::try_from(member.member_id?).ok();
+    let members = (view.members.iter()).filter(|member| member.state != MemberState::Removed);
+    let lost = Vec::from_iter(members.clone().filter(|member| has_lost_disk(view, member)));
+    let lost_ids = BTreeSet::from_iter(lost.iter().copied().filter_map(id));
+    let catalogue = view.observed.database.catalogue();
+    let mut groups = catalogue.map(|known| known.voter_sets.clone()).unwrap_or_default();
+    if groups.is_empty() {
+        groups.insert(members.filter_map(id).collect());
+    }
+    let fewest_left = groups
+        .iter()
+        .map(|voters| (voters.difference(&lost_ids).count(), voters.len()))
+        .filter(|(left, all)| left < all && 2 * left <= *all)
+        .map(|(left, _)| left)
+        .min()?;
+    let remedy = if fewest_left == 0 {
+        "restore a backup, because some data has no other copy".to_owned()
+    } else {
+        format!(
+            "run `kubectl kotoba rescue {}`, which saves the graph from the remaining disks",
+            view.cluster.name.name
+        )
+    };
+    let message = format!(
+        "the disks of {} are lost, and without them there is no majority, so no member can be replaced. Put those volumes back. \
+         If they are gone for good, {remedy} (docs/lost-cluster.md)",
+        listing(lost.iter().map(|member| member.slot.clone()).collect())
+    );
+    Some(Verdict::yes("MajorityLost", message))
+}
+
+/// While no member answers, the state is unknown, but the pod and its claim still tell.
+fn has_lost_disk(view: &View<'_>, member: &MemberSummary) -> bool {
+    let slot = view.cluster.name.slot_of(&member.slot);
+    let is_gone = slot
+        .and_then(|slot| view.observed.slots.get(&slot))
+        .is_some_and(|seen| {
+            let is_stranded = seen.claim.as_ref().is_some_and(|claim| claim.is_stranded);
+            (seen.process.identity()).map_or(is_stranded, |identity| identity.membership.is_none())
+        });
+    member.state == MemberState::Lost || (member.state == MemberState::Unknown && member.member_id.is_some() && is_gone)
 }
 
 /// Returns a trouble with the disk or the memory of a pod. Nothing else in the status would name it.
@@ -110,16 +168,27 @@ pub(super) fn founding(view: &View<'_>) -> Option<Verdict> {
 }
 
 /// Returns the advice for a long wait that has no rule of its own. It includes what Kubernetes says about a waiting pod.
-pub(super) fn what_to_check(view: &View<'_>) -> String {
+fn what_to_check(view: &View<'_>) -> String {
     let advice = format!("`kubectl kotoba explain {}` says what to check", view.cluster.name.name);
-    let waiting = (0..view.plan.slots).find_map(|slot| Some((slot, view.observed.pod(slot)?.trouble.as_ref()?)));
-    match waiting {
-        Some((slot, trouble)) => format!(
-            "Pod {} is not running: {trouble}. {advice}",
-            view.cluster.name.pod(slot)
-        ),
+    match waiting_pod(view) {
+        Some(waiting) => format!("{waiting}. {advice}"),
         None => advice,
     }
+}
+
+/// Returns a sentence about the first pod that does not run, with the last words of a member that has failed.
+pub(super) fn waiting_pod(view: &View<'_>) -> Option<String> {
+    (0..view.plan.slots).find_map(|slot| {
+        let trouble = view.observed.pod(slot)?.trouble.as_ref()?;
+        Some(format!("Pod {} is not running: {trouble}", view.cluster.name.pod(slot)))
+    })
+}
+
+/// Adds the advice for a long wait to a message. A pod that the message describes already is not described again.
+pub(super) fn with_advice(view: &View<'_>, message: &str) -> String {
+    let described = waiting_pod(view).map(|waiting| format!(". {waiting}"));
+    let message = described.and_then(|end| message.strip_suffix(&end)).unwrap_or(message);
+    format!("{message}. {}", what_to_check(view))
 }
 
 /// Returns the verdict on a cluster that stays unready although nothing is being done, for example because a member is down.
@@ -141,8 +210,7 @@ pub(super) fn unready(view: &View<'_>, ready: Verdict) -> Option<Verdict> {
         && !view.awaits_automatic_replacement();
     let stays_unready =
         ready.status != ConditionStatus::True && has_lasted(ConditionType::Ready, ConditionStatus::True);
-    (is_idle && stays_unready && !was_resumed)
-        .then(|| Verdict::yes(NOT_READY, format!("{}. {}", ready.message, what_to_check(view))))
+    (is_idle && stays_unready && !was_resumed).then(|| Verdict::yes(NOT_READY, with_advice(view, &ready.message)))
 }
 
 /// An operation has its own check for progress.

@@ -22,6 +22,9 @@ pub(super) fn healthy(view: &View<'_>) -> Verdict {
     if view.observed.stateful_set.is_none() {
         return Verdict::unknown("NotObserved", "no volume is claimed yet");
     }
+    if let Some(lost) = super::stuck::lost_majority(view) {
+        return Verdict::no("LostVolume", lost.message);
+    }
     if let Some(lost) = view.members.iter().find(|member| member.state == MemberState::Lost) {
         let what_to_do = view.waits_for(Predicate::LostVolume).map_or_else(
             || format!("pod {} has lost the disk of its member", lost.slot),

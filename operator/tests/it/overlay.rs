@@ -168,7 +168,7 @@ async fn no_member_is_stopped_for_a_pod_that_the_api_server_would_refuse() {
     let status = world.status();
     assert_eq!(
         message(&status, ConditionType::Stalled),
-        "refused by Kubernetes: Pod from spec.podTemplate: no PriorityClass with name high was found"
+        "refused by Kubernetes: Pod of StatefulSet g, in a dry run: no PriorityClass with name high was found"
     );
     assert!(is(&status, ConditionType::Stalled) && is(&status, ConditionType::Available));
     assert_eq!(

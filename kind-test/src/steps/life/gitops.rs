@@ -73,9 +73,9 @@ pub async fn autoscaled(trial: &mut Trial) -> Result<()> {
     expect_verdict(trial, &object, "Current").await?;
 
     resource.scale(0).await?;
-    expect_stall(&resource, "Suspended", &[]).await?;
     trial.pods().wait_for_none(LIMIT).await?;
-    expect_verdict(trial, &object, "Failed").await?;
+    expect(&resource, ("Ready", "True", "Suspended"), &[]).await?;
+    expect_verdict(trial, &object, "Current").await?;
     resource.scale(3).await?;
     trial.wait_until_whole(3, LIMIT).await?;
     inventory::take(trial).await?.has_members_of(&before)?;

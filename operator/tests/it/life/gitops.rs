@@ -76,6 +76,38 @@ async fn a_cluster_that_stays_degraded_or_is_paused_ends_the_wait_of_a_tool() {
     assert_condition(&settle(&mut world).await, "Stalled True Paused", &[]);
 }
 
+/// kstatus calls a resource current if `Ready` is true and `Stalled` is not.
+#[tokio::test]
+async fn a_suspended_cluster_is_current_once_its_pods_are_gone() {
+    let mut world = World::new(json!({ "replicas": 3 }));
+    world.run_until_ready().await;
+    world.api.kubernetes.lock().unwrap().refuses = Some(("pods", "no new pods"));
+    world.edit_spec(|spec| {
+        spec["suspend"] = json!(true);
+        spec["image"] = json!("kotoba:2");
+    });
+    world.pass().await.unwrap();
+    assert_condition(&world.status(), "Ready False Suspended", &["g-0"]);
+    assert!(!is(&world.status(), Stalled));
+    settle(&mut world).await;
+    world.let_time_pass(3600);
+    let status = settle(&mut world).await;
+    assert_condition(&status, "Ready True Suspended", &[]);
+    assert_condition(&status, "Available False Suspended", &[]);
+    assert!(!is(&status, Stalled));
+}
+
+#[tokio::test]
+async fn a_foreign_config_map_with_the_name_of_the_ca_is_reported() {
+    let mut world = running(json!({ "replicas": 3 })).await;
+    let foreign = json!({ "metadata": { "name": "g-ca" }, "data": { "ca.crt": "theirs" } });
+    let key = ("configmaps".into(), "graphs".into(), "g-ca".into());
+    world.api.store().put(key, foreign);
+    assert_condition(&settle(&mut world).await, "TLSReady False ConfigMapTaken", &["g-ca"]);
+    world.api.store().delete("configmaps", "g-ca");
+    assert_condition(&settle(&mut world).await, "TLSReady True Valid", &[]);
+}
+
 #[tokio::test]
 async fn common_labels_and_annotations_reach_every_object() {
     let issuer = json!({ "name": "corp", "url": "https://corp.test", "audience": "g", "job": { "env": { "HTTPS_PROXY": "proxy" } } });

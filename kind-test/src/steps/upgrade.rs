@@ -61,7 +61,7 @@ pub async fn with_all_members_stopped(trial: &mut Trial) -> Result<()> {
     trial.pods().wait_for_none(ROLL_LIMIT).await?;
     resource.edit(&json!({"spec": {"image": present.name()}})).await?;
     resource
-        .wait_for_reason(("Ready", "False", "Suspended"), COMMAND_LIMIT)
+        .wait_for_reason(("Ready", "True", "Suspended"), COMMAND_LIMIT)
         .await?;
     let witness = Witness::start(&trial.pods(), MEMBERS).await?;
     resource.edit(&json!({"spec": {"suspend": false}})).await?;

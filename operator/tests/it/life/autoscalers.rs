@@ -25,7 +25,7 @@ async fn an_autoscaler_suspends_and_resumes_a_cluster_but_deletes_no_copy() {
     let claims = uids(&world, "persistentvolumeclaims");
     scale_as(&world, "keda", 0);
     let status = settle(&mut world).await;
-    assert_condition(&status, "Stalled True Suspended", &["spec.replicas"]);
+    assert_condition(&status, "Ready True Suspended", &["spec.replicas"]);
     assert_eq!(status.replicas, 0);
 
     for manager in ["keda", "kube-controller-manager"] {

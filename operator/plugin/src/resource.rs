@@ -4,7 +4,6 @@ use std::fmt::Debug;
 
 use k8s_openapi::NamespaceResourceScope;
 
-use k8s_openapi::api::events::v1::Event;
 use k8s_openapi::jiff::Timestamp;
 use kotoba_operator::crd::KotobaCluster;
 use kotoba_operator::names::RESTART_ANNOTATION;
@@ -17,10 +16,6 @@ use serde_json::{Value, json};
 
 use crate::args::Access;
 use crate::error::Error;
-use crate::explain::Told;
-
-/// Events of one resource that are looked at. They live for an hour; more than this no person reads.
-const EVENTS_LIMIT: u32 = 200;
 
 /// An object in a namespace.
 pub trait Object:
@@ -78,19 +73,6 @@ impl Kubernetes {
         })
     }
 
-    /// What was told of a cluster, the newest last. Events are a courtesy: without the right to read them there are none.
-    pub async fn told(&self, name: &str) -> Vec<Told> {
-        let api: Api<Event> = Api::namespaced(self.client.clone(), &self.namespace);
-        let wanted = format!("regarding.kind=KotobaCluster,regarding.name={name}");
-        let listed = api
-            .list(&ListParams::default().fields(&wanted).limit(EVENTS_LIMIT))
-            .await;
-        let mut events = listed.map(|list| list.items).unwrap_or_default();
-        events.sort_by_key(|event| event.event_time.as_ref().map(|time| time.0));
-        let now = Timestamp::now();
-        events.into_iter().map(|event| told(event, now)).collect()
-    }
-
     /// Writes the time into the annotation that the operator puts into the pod template.
     pub async fn ask_for_restart(&self, name: &str, now: Timestamp) -> Result<(), Error> {
         let patch = json!({ "metadata": { "annotations": { RESTART_ANNOTATION: now.to_string() } } });
@@ -124,19 +106,5 @@ impl Kubernetes {
 
     pub fn api<K: Object>(&self) -> Api<K> {
         Api::namespaced(self.client.clone(), &self.namespace)
-    }
-}
-
-fn told(event: Event, now: Timestamp) -> Told {
-    let last = event.series.map(|series| series.last_observed_time.0);
-    let last = last
-        .or(event.event_time.map(|time| time.0))
-        .or(event.deprecated_last_timestamp.map(|time| time.0));
-    let minutes = last.map(|last| now.duration_since(last).as_mins());
-    Told {
-        minutes: minutes.map(|minutes| u64::try_from(minutes).unwrap_or(0)),
-        warning: event.type_.as_deref() == Some("Warning"),
-        reason: event.reason.unwrap_or_default(),
-        note: event.note.unwrap_or_default(),
     }
 }

@@ -1,12 +1,36 @@
 //! The resource's status as records. Pure.
 
-use kotoba_operator::crd::{ConditionType, KotobaCluster, KotobaClusterStatus, PartitionSummary};
+use kotoba_operator::crd::{
+    self, ConditionStatus, ConditionType, Health, KotobaCluster, KotobaClusterStatus, PartitionSummary,
+};
 use kotoba_proto::v1::{MemberProgress, MemberState};
 use kube::ResourceExt;
 use serde_json::{Value, json};
 
 use crate::explain::Finding;
 use crate::output::{Record, word};
+
+/// Turns what an outdated status says of the present into "unknown". `ready_pods` is their number now, if that is known.
+pub fn withdraw_status(cluster: &mut KotobaCluster, cause: &str, ready_pods: Option<i32>) {
+    let Some(status) = &mut cluster.status else { return };
+    for condition in &mut status.conditions {
+        condition.message = format!("was {} ({})", condition.status, condition.reason);
+        if condition.type_ == ConditionType::Ready.as_str() {
+            condition.message = format!("{}, but {cause}", condition.message);
+        }
+        ConditionStatus::Unknown.as_str().clone_into(&mut condition.status);
+        "OutOfDate".clone_into(&mut condition.reason);
+    }
+    for member in status.members.iter_mut().chain(&mut status.read_replicas) {
+        member.state = crd::MemberState::Unknown;
+        member.health = Health::Unknown;
+    }
+    status.ready_replicas = ready_pods.unwrap_or(status.ready_replicas);
+    status.leader = None;
+    status.partitions = None;
+    status.operation = None;
+    status.upgrade = None;
+}
 
 /// How a cluster is, on a few lines.
 pub fn summary(cluster: &KotobaCluster) -> Record {
@@ -27,6 +51,8 @@ pub fn summary(cluster: &KotobaCluster) -> Record {
             "bolt",
             status.connection.as_ref().map(|connection| connection.bolt.clone()),
         )
+        .field("release", status.release.clone())
+        .field("rollback", rollback(&status))
         .field("leader", status.leader.clone())
         .field("partitions", partitions)
         .field("operation", operation(&status))
@@ -54,6 +80,16 @@ fn ready(status: &KotobaClusterStatus) -> Option<String> {
         .iter()
         .find(|one| one.type_ == ConditionType::Ready.as_str())?;
     Some(format!("{} ({}): {}", ready.status, ready.reason, ready.message))
+}
+
+/// An operator before 0.6.0 writes only the message.
+fn rollback(status: &KotobaClusterStatus) -> Option<String> {
+    let upgrade = status.upgrade.as_ref()?;
+    Some(match &upgrade.rollback {
+        Some(time) if upgrade.can_go_back => format!("{time} ({})", upgrade.message),
+        Some(never) => never.clone(),
+        None => upgrade.message.clone(),
+    })
 }
 
 fn operation(status: &KotobaClusterStatus) -> Option<String> {
@@ -136,15 +172,15 @@ pub fn members(cluster: &KotobaCluster) -> Vec<Record> {
 
 pub fn partitions(cluster: &KotobaCluster) -> Record {
     let status = cluster.status.clone().unwrap_or_default();
-    let partitions = status.partitions.unwrap_or_default();
+    let partitions = status.partitions.as_ref();
     let moves = status.operation.map(|operation| operation.moves_finished);
     Record::default()
-        .field("total", partitions.total)
-        .field("without_leader", partitions.no_leader)
-        .field("under_replicated", partitions.under_replicated)
-        .field("moves_open", partitions.moving)
+        .field("total", partitions.map(|known| known.total))
+        .field("without_leader", partitions.map(|known| known.no_leader))
+        .field("under_replicated", partitions.map(|known| known.under_replicated))
+        .field("moves_open", partitions.map(|known| known.moving))
         .field("moves_finished", moves)
-        .field("quorum_critical", partitions.quorum_critical)
+        .field("quorum_critical", partitions.map(|known| known.quorum_critical.clone()))
 }
 
 /// How far a member is on its way out.

@@ -6,6 +6,8 @@ use kotoba_operator::plan::Predicate;
 pub(super) const OPERATOR: &str = "check that an operator is running for this namespace, with `helm test` of its \
     release or `kubectl get pods -A -l app.kubernetes.io/name=kotoba-operator`; `kubectl kotoba --help` says how to \
     install one";
+pub(super) const OPERATOR_LOG: &str =
+    "an operator is running, so try again in a few seconds; if this persists, read the operator's log";
 pub(super) const STEP_FAILED: &str = "if the error persists, read the log of the pod that the message names";
 pub(super) const REFUSED: &str =
     "fix what the message names (the spec, a quota, a policy or a webhook); the operator retries automatically";
@@ -14,7 +16,7 @@ pub(super) const NO_LEADER: &str = "bring back the pods that are not ready (see 
 pub(super) const STALLED: &str = "check what it is waiting for (above), and read the log of the pod that leads the \
     meta group (see `kubectl kotoba status`)";
 pub(super) const WAIT: &str = "";
-const LOOK_AT_PODS: &str =
+pub(super) const LOOK_AT_PODS: &str =
     "`kubectl kotoba members` shows which pods are affected; `kubectl describe pod` shows why a pod is not running";
 
 const LOOK_AT_BACKUPS: &str = "`kubectl get kotobabackupschedules,kotobabackups,jobs` shows the runs";
@@ -59,8 +61,8 @@ pub(super) fn on_predicate(predicate: Predicate) -> OnPredicate {
         Predicate::NoQuorum => (
             "a majority of the voting members is not available",
             "bring back the pods that are not ready; nothing is lost as long as their disks exist. If the disks \
-             are permanently lost, `kotoba backup create --from-disk` saves the data on the remaining ones \
-             (docs/recovery.md)",
+             of a majority are permanently lost, `kubectl kotoba rescue` with the cluster's name saves the graph from the \
+             remaining ones (docs/lost-cluster.md)",
         ),
         Predicate::MemberJoining => ("a member is joining, and members join one at a time", WAIT),
         Predicate::MembersDown => (

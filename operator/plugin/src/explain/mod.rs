@@ -1,22 +1,29 @@
-//! `kubectl kotoba explain`: why a cluster waits, and what to do, in sentences. Pure: from the resource, and what was told of it.
+//! `kubectl kotoba explain`: why a cluster waits, and what to do, in sentences.
+//!
+//! The status is only as current as the operator's last pass, so it is held against the pods and the operator's lease. Events are
+//! not repeated: their advice may be obsolete, and the conditions have whatever is still true.
 
 mod advice;
+mod live;
+mod operator;
 
 use std::collections::BTreeSet;
 
 use kotoba_operator::crd::{
-    BlockedBy, ConditionStatus, ConditionType, KotobaCluster, KotobaClusterStatus, NOT_OBSERVED, truth_of,
+    BlockedBy, ConditionStatus, ConditionType, KotobaCluster, KotobaClusterStatus, NOT_OBSERVED, OperationType,
+    condition_of, truth_of,
 };
 use kotoba_operator::plan::Predicate;
 use kotoba_operator::reclaim::wants_deletion;
 use kotoba_operator::status::{NOT_CONFIGURED, OPEN_ON_REQUEST, REFUSED, SHARED_NODE, TOO_FEW_COPIES};
 
+use self::live::Live;
+use self::operator::Operator;
 use crate::error::Error;
 use crate::output::word;
 use crate::resource::Kubernetes;
+use crate::show;
 
-/// Warnings that are repeated here; the newest say the most.
-const WARNINGS_LIMIT: usize = 5;
 /// What the operator writes as predicate where the database refused a step, or did not answer.
 const STEP_FAILED: &str = "StepFailed";
 /// What it gives as the reason of Progressing where nothing has moved for too long.
@@ -26,16 +33,18 @@ const BOOTSTRAPPING: &str = "Bootstrapping";
 
 /// And as that of BackupFresh where a run fails, although the last backup may still be fresh.
 const FAILING: &str = "Failing";
-
-/// An event of the cluster.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Told {
-    pub warning: bool,
-    /// Minutes since it was told last; none where no operator noted when.
-    pub minutes: Option<u64>,
-    pub reason: String,
-    pub note: String,
-}
+/// The reason of Stalled where the disks of a majority are lost.
+const MAJORITY_LOST: &str = "MajorityLost";
+/// The reasons of Available where some group has no majority.
+const WITHOUT_MAJORITY: [&str; 3] = ["NoQuorum", "WaitingForQuorum", "PartitionsLeaderless"];
+/// The reason of Available where the members work and their pods are not ready.
+const NO_ENDPOINTS: &str = "NoEndpoints";
+/// These conditions are about other objects than the voting members, and have reasons that only sound like rules of the plan.
+const OF_OTHER_OBJECTS: [ConditionType; 3] = [
+    ConditionType::ReadReplicasReady,
+    ConditionType::Following,
+    ConditionType::Archiving,
+];
 
 /// One thing that is so, and what a person does about it; nothing where waiting is all.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,9 +53,21 @@ pub struct Finding {
     pub to_do: Option<String>,
 }
 
-/// Reads a cluster and its events, and explains them.
+/// Reads a cluster, its pods and the lease of its operator, and explains them.
 pub(crate) async fn cluster(kubernetes: &Kubernetes, name: &str) -> Result<Vec<Finding>, Error> {
-    Ok(explain(&kubernetes.cluster(name).await?, &kubernetes.told(name).await))
+    let (cluster, live) = Live::read(kubernetes, name).await?;
+    Ok(explain(&cluster, &live))
+}
+
+/// Reads a cluster in order to show its status. What that says of the present is withdrawn if it is out of date.
+pub(crate) async fn checked_cluster(kubernetes: &Kubernetes, name: &str) -> Result<KotobaCluster, Error> {
+    let (mut cluster, live) = Live::read(kubernetes, name).await?;
+    if let Some(cause) = live.outdates(&cluster) {
+        eprintln!("The status is out of date, because {cause}. `kubectl kotoba explain {name}` says more.");
+        let ready_pods = live.ready_members(&cluster);
+        show::withdraw_status(&mut cluster, &cause, ready_pods);
+    }
+    Ok(cluster)
 }
 
 impl Finding {
@@ -58,23 +79,48 @@ impl Finding {
     }
 }
 
-/// Everything that is to be said, the most pressing first; the events are in the order in which they were told.
-pub fn explain(cluster: &KotobaCluster, told: &[Told]) -> Vec<Finding> {
+/// Everything that is to be said, the most pressing first.
+fn explain(cluster: &KotobaCluster, live: &Live) -> Vec<Finding> {
     let mut findings = Vec::new();
     if cluster.metadata.deletion_timestamp.is_some() {
         findings.push(deleting(cluster));
     }
-    match &cluster.status {
-        Some(status) if status.observed_generation != Some(NOT_OBSERVED) => findings.extend(of_status(cluster, status)),
-        Some(_) | None => findings.push(nobody_looked()),
+    let to_do = match live.operator {
+        Operator::Working => advice::OPERATOR_LOG,
+        Operator::Absent(_) | Operator::Unchecked(_) => advice::OPERATOR,
+    };
+    let status = cluster.status.as_ref();
+    let status = status.filter(|status| status.observed_generation != Some(NOT_OBSERVED));
+    match (status, live.outdates(cluster)) {
+        (None, cause) => {
+            let cause = cause.map_or(String::new(), |cause| format!(": {cause}"));
+            findings.push(Finding::new(format!("No operator has looked at it yet{cause}."), to_do));
+        }
+        (Some(status), Some(cause)) => findings.push(out_of_date(status, &cause, to_do)),
+        (Some(status), None) => findings.extend(of_status(status)),
     }
-    findings.extend(warnings(told));
+    findings.extend(live.of_pods(cluster));
+    let unchecked = live.unchecked();
     if findings.is_empty() {
-        let says = "It is fine: the cluster is ready, no operation is in progress, and nothing is waiting.".to_owned();
-        findings.push(Finding::new(says, ""));
+        let says = if unchecked.is_empty() {
+            "It is fine: the cluster is ready, no operation is in progress, and nothing is waiting."
+        } else {
+            "It is fine as far as could be checked: the status says that the cluster is ready and nothing is waiting."
+        };
+        findings.push(Finding::new(says.to_owned(), ""));
     }
+    findings.extend(unchecked);
     say_once(&mut findings);
     findings
+}
+
+/// The messages of such a status are left out, because they give orders that may no longer apply.
+fn out_of_date(status: &KotobaClusterStatus, cause: &str, to_do: &str) -> Finding {
+    let ready = condition_of(&status.conditions, ConditionType::Ready);
+    let last = ready.map_or(String::new(), |ready| {
+        format!(" It last said that Ready was {} ({}).", ready.status, ready.reason)
+    });
+    Finding::new(format!("Its status is out of date, because {cause}.{last}"), to_do)
 }
 
 /// Several conditions may be false for one reason. What to do about it is said where it is told first.
@@ -85,13 +131,12 @@ fn say_once(findings: &mut [Finding]) {
     }
 }
 
-fn of_status(cluster: &KotobaCluster, status: &KotobaClusterStatus) -> Vec<Finding> {
-    let mut findings = Vec::new();
-    if status.observed_generation < cluster.metadata.generation {
-        let says = "The operator has not yet looked at the last edit of the resource.".to_owned();
-        findings.push(Finding::new(says, advice::OPERATOR));
+fn of_status(status: &KotobaClusterStatus) -> Vec<Finding> {
+    let status = &of_last_generation(status);
+    if let Some(finding) = overriding(status) {
+        return vec![finding];
     }
-    findings.extend(operation(status));
+    let mut findings = Vec::from_iter(operation(status));
     let types = ConditionType::ALL
         .into_iter()
         .filter(|type_| *type_ != ConditionType::Stalled);
@@ -99,7 +144,53 @@ fn of_status(cluster: &KotobaCluster, status: &KotobaClusterStatus) -> Vec<Findi
     findings.extend(stalled(status, &findings));
     findings.extend(unknown(status));
     findings.extend(partitions(status));
+    findings.extend(connection_map(status));
     findings
+}
+
+/// While the spec is invalid, the operator keeps what it said of an earlier one.
+fn of_last_generation(status: &KotobaClusterStatus) -> KotobaClusterStatus {
+    let mut status = status.clone();
+    let (generation, count) = (status.observed_generation, status.conditions.len());
+    (status.conditions).retain(|one| one.observed_generation.is_none() || one.observed_generation == generation);
+    if status.conditions.len() < count {
+        status.operation = None;
+        status.partitions = None;
+    }
+    status
+}
+
+/// Returns the one finding of a state in which the advice of all other conditions does not apply.
+fn overriding(status: &KotobaClusterStatus) -> Option<Finding> {
+    let with_reason = |type_, reason: &str| condition_of(&status.conditions, type_).filter(|one| one.reason == reason);
+    if let Some(lost) = with_reason(ConditionType::Stalled, MAJORITY_LOST) {
+        return Some(Finding::new(format!("It has lost its majority: {}", lost.message), ""));
+    }
+    let suspended = with_reason(ConditionType::Ready, Predicate::Suspended.as_str())?;
+    let says = format!("It is suspended, as its spec asks: {}", suspended.message);
+    Some(Finding::new(says, ""))
+}
+
+/// A member can be replaced only with a majority, and only once.
+fn advice_on_rule(status: &KotobaClusterStatus, rule: Predicate) -> &'static str {
+    let available = condition_of(&status.conditions, ConditionType::Available);
+    let lacks_majority = available.is_some_and(|one| WITHOUT_MAJORITY.contains(&one.reason.as_str()));
+    let operation = status.operation.as_ref();
+    let is_replacing = operation.is_some_and(|operation| operation.type_ == OperationType::Replace);
+    if rule == Predicate::LostVolume && lacks_majority {
+        advice::on_predicate(Predicate::NoQuorum).to_do
+    } else if rule == Predicate::LostVolume && is_replacing {
+        advice::WAIT
+    } else {
+        advice::on_predicate(rule).to_do
+    }
+}
+
+fn connection_map(status: &KotobaClusterStatus) -> Option<Finding> {
+    let says = "Its addresses are in no ConfigMap, because the one with its name and the ending -connection belongs to \
+                something else.";
+    let connection = status.connection.as_ref()?;
+    (connection.config_map.is_none()).then(|| Finding::new(says.to_owned(), "delete or rename that ConfigMap"))
 }
 
 /// Returns the message of `Stalled` where it names a cause that no other finding has. Mostly it repeats one of them.
@@ -127,10 +218,6 @@ fn deleting(cluster: &KotobaCluster) -> Finding {
     Finding::new(says, "")
 }
 
-fn nobody_looked() -> Finding {
-    Finding::new("No operator has looked at it yet.".to_owned(), advice::OPERATOR)
-}
-
 fn operation(status: &KotobaClusterStatus) -> Option<Finding> {
     let operation = status.operation.as_ref()?;
     let done = operation.progress.map_or(String::new(), |progress| {
@@ -138,12 +225,12 @@ fn operation(status: &KotobaClusterStatus) -> Option<Finding> {
     });
     let under_way = format!("{} is under way, at {}{done}", word(&operation.type_), operation.phase);
     Some(match &operation.blocked_by {
-        Some(blocked) => blocked_operation(&under_way, blocked),
+        Some(blocked) => blocked_operation(status, &under_way, blocked),
         None => Finding::new(format!("{under_way}; it waits for nobody."), ""),
     })
 }
 
-fn blocked_operation(under_way: &str, blocked: &BlockedBy) -> Finding {
+fn blocked_operation(status: &KotobaClusterStatus, under_way: &str, blocked: &BlockedBy) -> Finding {
     if blocked.predicate == STEP_FAILED {
         let says = format!(
             "{under_way}; its last step failed, and is tried again: {}",
@@ -151,11 +238,12 @@ fn blocked_operation(under_way: &str, blocked: &BlockedBy) -> Finding {
         );
         return Finding::new(says, advice::STEP_FAILED);
     }
-    match predicate(&blocked.predicate).map(advice::on_predicate) {
-        Some(advice) => Finding::new(
-            format!("{under_way}; it waits, because {}: {}", advice.because, blocked.message),
-            advice.to_do,
-        ),
+    match predicate(&blocked.predicate) {
+        Some(rule) => {
+            let because = advice::on_predicate(rule).because;
+            let says = format!("{under_way}; it waits, because {because}: {}", blocked.message);
+            Finding::new(says, advice_on_rule(status, rule))
+        }
         None => Finding::new(
             format!("{under_way}; it waits for {}: {}", blocked.predicate, blocked.message),
             "",
@@ -181,12 +269,14 @@ fn condition(status: &KotobaClusterStatus, type_: ConditionType) -> Option<Findi
         ConditionStatus::False => "It is not",
     };
     let says = format!("{says} {} ({}): {}", known.question, written.reason, written.message);
-    let to_do = match (written.reason.as_str(), predicate(&written.reason)) {
+    let rule = predicate(&written.reason).filter(|_| !OF_OTHER_OBJECTS.contains(&type_));
+    let to_do = match (written.reason.as_str(), rule) {
         (REFUSED, _) => advice::REFUSED,
         (STALLED, _) => advice::STALLED,
+        (NO_ENDPOINTS, _) => advice::LOOK_AT_PODS,
         // The messages of `TooFewCopies` and `SharedNode` say what to do.
         (BOOTSTRAPPING | SHARED_NODE | TOO_FEW_COPIES, _) => advice::WAIT,
-        (_, Some(rule)) => advice::on_predicate(rule).to_do,
+        (_, Some(rule)) => advice_on_rule(status, rule),
         (_, None) => known.to_do,
     };
     let is_bad = truth != known.good || written.reason == FAILING;
@@ -227,27 +317,6 @@ fn partitions(status: &KotobaClusterStatus) -> Option<Finding> {
         partitions.no_leader, partitions.total
     );
     Some(Finding::new(says, advice::NO_LEADER))
-}
-
-fn warnings(told: &[Told]) -> Vec<Finding> {
-    let warnings: Vec<&Told> = told.iter().filter(|told| told.warning).collect();
-    let newest = warnings.iter().rev().take(WARNINGS_LIMIT);
-    newest
-        .map(|told| {
-            let says = format!("It was warned{} ({}): {}", ago(told.minutes), told.reason, told.note);
-            Finding::new(says, "")
-        })
-        .collect()
-}
-
-/// What was told long ago may be over by now.
-fn ago(minutes: Option<u64>) -> String {
-    match minutes {
-        None => String::new(),
-        Some(0) => " within the last minute".to_owned(),
-        Some(1) => " a minute ago".to_owned(),
-        Some(minutes) => format!(" {minutes} minutes ago"),
-    }
 }
 
 #[cfg(test)]

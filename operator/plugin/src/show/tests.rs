@@ -12,6 +12,8 @@ fn cluster() -> KotobaCluster {
             "observedGeneration": 2,
             "readyReplicas": 2,
             "leader": "g-0",
+            "release": "0.6.0",
+            "upgrade": { "level": 4, "canGoBack": true, "rollback": "for 23 h", "message": "format level 4" },
             "members": [
                 { "slot": "g-0", "memberId": 1, "state": "Active", "health": "Alive", "zone": "a", "replicas": 16, "leaders": 9 },
                 { "slot": "g-1", "state": "Pending", "health": "Unknown" },
@@ -46,6 +48,8 @@ fn the_status_is_a_few_lines_for_people() {
 Cluster:     graphs/g
 Ready:       False (Degraded): g-1\\u{1b}[2J is down
 Members:     2 of 3 serve
+Release:     0.6.0
+Rollback:    for 23 h (format level 4)
 Leader:      g-0
 Partitions:  16: 4 under-replicated, 2 one loss from losing their majority, 1 moves open
 Operation:   ScaleOut, at JoinMember, since 2026-01-02T03:04:05Z, 1 of 2 done, last moved 2026-01-02T03:05:05Z

@@ -21,13 +21,17 @@ pub async fn run(args: Args, out: &mut impl Write) -> Result<(), Error> {
     let kubernetes = connect(args.access.clone()).await?;
     let format = args.output;
     match args.command {
-        Command::Status(typed) => status(out, format, &kubernetes.cluster(&typed.cluster).await?),
+        Command::Status(typed) => status(
+            out,
+            format,
+            &explain::checked_cluster(&kubernetes, &typed.cluster).await?,
+        ),
         Command::Members(typed) => {
-            let cluster = kubernetes.cluster(&typed.cluster).await?;
+            let cluster = explain::checked_cluster(&kubernetes, &typed.cluster).await?;
             Ok(output::records(out, format, &show::members(&cluster))?)
         }
         Command::Partitions(typed) => {
-            let cluster = kubernetes.cluster(&typed.cluster).await?;
+            let cluster = explain::checked_cluster(&kubernetes, &typed.cluster).await?;
             Ok(output::pairs(out, format, &show::partitions(&cluster))?)
         }
         Command::Drain(DrainArgs { member, lower_copies }) => {

@@ -15,5 +15,6 @@ validations:
       || request.userInfo.groups.exists(group, group in variables.breakGlassGroups)
     messageExpression: >-
       'StatefulSet ' + request.name + ' is changed by the KotobaDB operator alone: edit kotobacluster '
-      + oldObject.metadata.labels['kotoba.dev/cluster'] + ' instead, or delete that. ' + variables.emergency
+      + oldObject.metadata.labels['kotoba.dev/cluster'] + ' instead, or delete that. To restart its pods, run kubectl kotoba restart '
+      + oldObject.metadata.labels['kotoba.dev/cluster'] + '. ' + variables.emergency
     reason: Forbidden

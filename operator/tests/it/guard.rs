@@ -208,6 +208,7 @@ fn a_persons_change_of_a_stateful_set_is_refused_and_told_what_to_edit() {
     ] {
         let message = request.refusal();
         assert!(message.contains("edit kotobacluster g instead"), "{message}");
+        assert!(message.contains("kubectl kotoba restart g"), "{message}");
         assert!(message.ends_with("break the glass"), "{message}");
     }
 }
@@ -354,4 +355,12 @@ fn a_namespace_that_is_deleted_takes_a_protected_cluster_with_it() {
         let request = Request::delete("kotoba.dev", "kotobaclusters", cluster.clone()).by(user);
         assert_eq!(request.refusals(), Vec::<String>::new());
     }
+}
+
+/// A shell ends a here-document only at a line that is nothing but its marker.
+#[test]
+fn the_here_document_in_the_notes_of_the_chart_ends() {
+    let notes = std::fs::read_to_string(chart().join("templates/NOTES.txt")).unwrap();
+    let (marker, rest) = notes.split_once("<<").unwrap().1.split_once('\n').unwrap();
+    assert!(rest.lines().any(|line| line == marker));
 }

@@ -141,3 +141,37 @@ fn the_command_lowers_and_raises_the_factor_under_a_writer() {
         cluster.agree().await;
     });
 }
+
+#[test]
+fn a_leader_that_has_lost_its_majority_is_not_reported_as_one() {
+    simulate(async {
+        let mut cluster = Cluster::of(5).await;
+        succeeds(&cluster, "scale --replication-factor 5 --wait").await;
+        let leader = cluster.meta_leader().await;
+        let members = cluster.client().get_status().await.unwrap().members;
+        let partner = members.iter().find(|member| member.meta_voter && member.id != leader);
+        let lost = Vec::from_iter((1..=5).filter(|member| ![leader, partner.unwrap().id].contains(member)));
+        cluster.lead_all_from(leader).await;
+        cluster.crash_all(&lost).await;
+        let status = cluster
+            .status_where("partitions without a leader", |status| {
+                status
+                    .partitions
+                    .iter()
+                    .all(|partition| partition.leader_member_id == 0)
+            })
+            .await;
+        let replication = status.replication.unwrap();
+        assert_eq!(replication.leaderless_partitions as usize, status.partitions.len());
+        assert!(replication.quorum_critical_partitions.is_empty());
+        cluster.start(lost[0]).await;
+        cluster
+            .status_where("leaders", |status| {
+                status
+                    .partitions
+                    .iter()
+                    .all(|partition| partition.leader_member_id != 0)
+            })
+            .await;
+    });
+}

@@ -2,7 +2,7 @@
 //!
 //! The leader answers behind a read barrier; where none can be reached, the local copy is given and says so.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use kotoba_cluster::catalogue::driver::Observation;
@@ -13,7 +13,7 @@ use kotoba_proto::v1::{
     self, ClusterStats, GetStatusResponse, LeaderStatusRequest, MemberHealth, MemberStatus, MoveStatus,
     PartitionStatus, ReadReplicaStatus, RebalanceStatus, ReplicaStatus, ReplicationHealth, ScaleStatus,
 };
-use kotoba_state::ids::{MemberId, PartitionId};
+use kotoba_state::ids::{MemberId, PartitionId, ReplicaId};
 use kotoba_state::meta::driver::{
     LeaderView, Observed, is_drained, partitions_in_sync, why_member_waits, why_not_begin,
 };
@@ -50,7 +50,7 @@ pub fn from_leader(running: &MemberRuntime, observation: &Observation) -> GetSta
     let (meta, catalogue) = (observation.meta_view(), running.catalogue.get());
     // A split or a merge may have ended since the members were asked.
     let observation = &observation.of_partitions_in(&catalogue);
-    let leaders = leaders_of(observation);
+    let leaders = leaders_of(observation, &catalogue);
     let mut status = GetStatusResponse {
         linearizable: true,
         upgrade: Some(super::upgrade::status(&catalogue, observation)),
@@ -85,9 +85,24 @@ fn from_local(running: &MemberRuntime) -> GetStatusResponse {
     status
 }
 
-fn leaders_of(observation: &Observation) -> BTreeMap<PartitionId, MemberId> {
-    let leader = |(id, view): (&PartitionId, &Option<LeaderView>)| Some((*id, view.as_ref()?.member));
+fn leaders_of(observation: &Observation, catalogue: &Catalogue) -> BTreeMap<PartitionId, MemberId> {
+    let leader = |(id, view): (&PartitionId, &Option<LeaderView>)| {
+        let view = view.as_ref()?;
+        has_majority(view, catalogue.partitions.get(id)?, catalogue).then_some((*id, view.member))
+    };
     observation.partitions.iter().filter_map(leader).collect()
+}
+
+/// A leader keeps its role when it loses its majority, but it serves nothing then. A voter that only lags still counts.
+fn has_majority(view: &LeaderView, partition: &Partition, catalogue: &Catalogue) -> bool {
+    let is_down = |voter: &&ReplicaId| {
+        let replica = partition.replicas.get(voter);
+        let member = replica.and_then(|replica| catalogue.members.get(&replica.member));
+        !view.is_in_sync(**voter) && member.is_some_and(|member| member.health != Health::Alive)
+    };
+    // During a joint change, the view does not tell the two sets of voters apart.
+    let down = view.voters.iter().filter(is_down).count();
+    view.joint || 2 * down < view.voters.len()
 }
 
 fn build(
@@ -286,24 +301,22 @@ fn replication(catalogue: &Catalogue, observed: &Observed, partitions: &[Partiti
         .map_or(1, |settings| settings.replication_factor as usize);
     let views: Vec<&LeaderView> = observed.values().flatten().collect();
     let under = views.iter().filter(|view| in_sync(view) < factor).count();
+    let leaderless = partitions.iter().filter(|partition| partition.leader_member_id == 0);
+    let leaderless = BTreeSet::from_iter(leaderless.map(|partition| partition.id));
     let critical = observed.iter().filter_map(|(id, view)| {
-        let view = view.as_ref()?;
+        let view = view.as_ref().filter(|_| !leaderless.contains(&id.0))?;
         let majority = view.voters.len() / 2 + 1;
         (view.voters.len() > 1 && in_sync(view) <= majority).then_some(id.0)
     });
-    let leaderless = partitions
-        .iter()
-        .filter(|partition| partition.leader_member_id == 0)
-        .count();
     let failed = catalogue.members.values().filter(|member| is_failed(member)).count();
     let lags = views
         .iter()
         .flat_map(|view| view.voters.iter().filter_map(|voter| view.lag(*voter)));
     ReplicationHealth {
-        is_healthy: failed == 0 && leaderless == 0 && under == 0 && !views.is_empty(),
+        is_healthy: failed == 0 && leaderless.is_empty() && under == 0 && !views.is_empty(),
         failed_nodes_count: count(failed),
         under_replicated_partitions: count(under),
-        leaderless_partitions: count(leaderless),
+        leaderless_partitions: count(leaderless.len()),
         // Three voters of which two are in sync: one more loss stops the partition. All three in sync: two are needed.
         quorum_critical_partitions: critical.collect(),
         max_lag_entries: lags.max().unwrap_or(0),

@@ -51,7 +51,7 @@ spec:
               continuous:
                 description: |-
                   Also archives every change of the graph in the store, so that a restore can reach any moment since the oldest
-                  backup. The cluster needs spec.changes. The archive stops while the schedule is suspended.
+                  scheduled backup. The cluster needs spec.changes. The archive stops while the schedule is suspended.
                 type: boolean
               drill:
                 description: |-
@@ -343,8 +343,8 @@ spec:
                 type: integer
               schedule:
                 description: |-
-                  When backups start, in the format of a CronJob, for example `0 3 * * *`. No backup starts while the previous one
-                  is running.
+                  When backups start, in the format of a CronJob, for example `0 3 * * *`. A time is skipped while the backup of the
+                  previous time is running. A schedule that has no backup of its cluster yet also takes one at once.
                 maxLength: 100
                 minLength: 1
                 type: string
@@ -431,12 +431,20 @@ spec:
             description: The results of a schedule.
             nullable: true
             properties:
+              backupBeforeArchive:
+                description: |-
+                  The id of the newest backup that was made before the archive began or resumed after a gap. The archive needs a
+                  later one.
+                nullable: true
+                type: string
               backupFailure:
                 description: The reason why the most recent run made no backup.
                 nullable: true
                 type: string
               conditions:
-                description: The conditions Ready, BackupFresh, Restorable, Archiving and Stalled. Ready means that the runs are scheduled.
+                description: |-
+                  The conditions Ready, BackupFresh, Restorable, Archiving and Stalled. Ready means that the runs are scheduled, or
+                  suspended on request.
                 items:
                   description: Condition contains details for one aspect of the current state of this API Resource.
                   properties:
@@ -476,6 +484,14 @@ spec:
                 description: The reason why the most recent drill failed.
                 nullable: true
                 type: string
+              earlierClusterIds:
+                description: |-
+                  The ids of the clusters that this schedule has backed up before the present one, the oldest first. After a restore,
+                  spec.keep applies to their backups too.
+                items:
+                  type: string
+                maxItems: 16
+                type: array
               lastBackup:
                 description: The newest backup.
                 nullable: true

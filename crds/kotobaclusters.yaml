@@ -43,6 +43,12 @@ spec:
     - jsonPath: .status.security.adminSecret
       name: Password-Secret
       type: string
+    - jsonPath: .status.release
+      name: Release
+      type: string
+    - jsonPath: .status.upgrade.rollback
+      name: Rollback
+      type: string
     - jsonPath: .status.conditions[?(@.type=="Balanced")].status
       name: Balanced
       priority: 1
@@ -1792,6 +1798,7 @@ spec:
                     description: |-
                       The pods, namespaces and addresses that may connect to the client and metrics ports, written as in `from` of a
                       NetworkPolicy. An empty list admits no clients, so that other policies decide. By default, all are admitted.
+                      The cluster's own jobs, and those of followers in its namespace, are always admitted.
                     items:
                       description: NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of fields are allowed
                       properties:
@@ -2956,7 +2963,7 @@ spec:
                     nullable: true
                     type: string
                   message:
-                    description: A readable description of the state.
+                    description: A readable description of the state. It also says if the backup was partial.
                     type: string
                   objectsLeft:
                     default: 0
@@ -2978,6 +2985,10 @@ spec:
                 - message
                 - state
                 type: object
+              release:
+                description: The release that the members run. During an upgrade, both releases are listed.
+                nullable: true
+                type: string
               replicas:
                 default: 0
                 description: Number of pods that exist.
@@ -3109,6 +3120,10 @@ spec:
                     type: integer
                   message:
                     description: What the upgrade waits for, and what finishes it.
+                    type: string
+                  rollback:
+                    description: 'For how long a downgrade stays possible, in words: "for 23 h", "until finished" or "no".'
+                    nullable: true
                     type: string
                 required:
                 - canGoBack

@@ -6,7 +6,7 @@ use k8s_openapi::jiff::SignedDuration;
 use super::storage::{MoveMark, Storage, StorageEdit};
 use super::{Activity, ClaimStep, Next, PodStep, SetStep, Step, has_foreign_disks};
 use crate::names::DATA_VOLUME;
-use crate::observe::{Claim, Observed, Slot, StatefulSet, has_few_copies};
+use crate::observe::{Claim, MoveCause, Observed, Slot, StatefulSet, has_few_copies};
 use crate::validate::{ValidatedCluster, quantity};
 
 /// Pods and claims are read separately, so a new pod may be seen before its claim.
@@ -40,10 +40,14 @@ pub(super) fn edit<'a>(cluster: &'a ValidatedCluster, observed: &'a Observed) ->
 
 pub(super) fn move_marks(cluster: &ValidatedCluster, observed: &Observed) -> Vec<MoveMark> {
     let edit = edit(cluster, observed);
-    let slots = observed.slots.keys();
-    slots
-        .filter_map(|slot| edit.mark(cluster.name.claim(*slot), observed.claim(*slot)?))
-        .collect()
+    let mark = |(slot, seen): (&u32, &Slot)| {
+        let claim = seen.claim.as_ref()?;
+        let mark = edit.mark(cluster.name.claim(*slot), claim)?;
+        // The node of a claim is looked at only through its pod.
+        let is_node_unknown = seen.pod.is_none() && claim.move_cause == Some(MoveCause::Node);
+        (mark.cause.is_some() || !is_node_unknown).then_some(mark)
+    };
+    observed.slots.iter().filter_map(mark).collect()
 }
 
 /// Returns the wanted slots whose volumes are to be replaced.

@@ -53,7 +53,7 @@ fn advice(view: &View<'_>, catalogue: &Catalogue) -> String {
         });
     }
     match steps.is_empty() {
-        true => "copies are added when the new members have joined".to_owned(),
+        true => "copies are added when three members are active".to_owned(),
         false => steps.join(", then "),
     }
 }

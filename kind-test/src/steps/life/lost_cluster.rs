@@ -39,7 +39,7 @@ pub async fn rescued(trial: &mut Trial) -> Result<()> {
     first_query(trial).await?;
     application.continues().await?;
     rescue.run(trial, 1, LIMIT).await?;
-    let left = kubectl.run("get jobs,networkpolicies --output name").await?;
+    let left = kubectl.run("get jobs,networkpolicies,pvc --output name").await?;
     ensure!(!left.contains(&format!("{name}-rescue")), "the rescue has left {left}");
     application.delete().await
 }

@@ -22,7 +22,7 @@ use self::operator::Operator;
 use crate::error::Error;
 use crate::output::word;
 use crate::resource::Kubernetes;
-use crate::show;
+use crate::{rescue, show};
 
 /// What the operator writes as predicate where the database refused a step, or did not answer.
 const STEP_FAILED: &str = "StepFailed";
@@ -55,8 +55,21 @@ pub struct Finding {
 
 /// Reads a cluster, its pods and the lease of its operator, and explains them.
 pub(crate) async fn cluster(kubernetes: &Kubernetes, name: &str) -> Result<Vec<Finding>, Error> {
-    let (cluster, live) = Live::read(kubernetes, name).await?;
-    Ok(explain(&cluster, &live))
+    let read = Live::read(kubernetes, name).await;
+    // A user who may not read claims still gets the other findings.
+    if !rescue::is_unfinished(kubernetes, name).await.unwrap_or(false) {
+        return read.map(|(cluster, live)| explain(&cluster, &live));
+    }
+    let to_do = format!("unless the command still runs, resume it with `kubectl kotoba rescue {name} --yes`");
+    let mut findings = vec![Finding::new(
+        "A rescue has begun, and is not finished.".to_owned(),
+        &to_do,
+    )];
+    // The rescue itself suspends and deletes the old cluster.
+    if let Some((cluster, live)) = read.ok().filter(|(cluster, _)| !cluster.spec.suspend) {
+        findings.extend(explain(&cluster, &live));
+    }
+    Ok(findings)
 }
 
 /// Reads a cluster in order to show its status. What that says of the present is withdrawn if it is out of date.

@@ -55,6 +55,15 @@ pub async fn rescue(kubernetes: &Kubernetes, args: &RescueArgs) -> Result<String
     ))
 }
 
+/// Returns whether a rescue has stopped or deleted a cluster, and has not replaced it yet.
+pub async fn is_unfinished(kubernetes: &Kubernetes, name: &str) -> Result<bool, Error> {
+    let Some(volume) = Volume::find(kubernetes, name).await? else {
+        return Ok(false);
+    };
+    let cluster = kubernetes.get::<KotobaCluster>(name).await?;
+    Ok(volume.record.replacement.is_some() || cluster.is_some_and(|cluster| volume.check_is_of(&cluster).is_ok()))
+}
+
 /// Stops the members, and returns the volume with a verified backup of their disks.
 async fn back_up(kubernetes: &Kubernetes, args: &RescueArgs, earlier: Option<Volume>) -> Result<Volume, Error> {
     let cluster = kubernetes.cluster(&args.cluster).await?;
@@ -131,7 +140,9 @@ async fn check_may_stop(kubernetes: &Kubernetes, cluster: &KotobaCluster, args: 
         if cluster.spec.suspend || truth_of(&conditions, ConditionType::Available) != ConditionStatus::True {
             return Ok(Seen::Done(()));
         }
-        Ok(Seen::Waiting(format!("the status of {name} says that it is available")))
+        Ok(Seen::Waiting(format!(
+            "{name} is still available; waiting up to a minute for its status to show the loss"
+        )))
     });
     lost.await.map_err(|error| match error {
         Error::StillWaiting(_) => Error::Refused(format!(

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use k8s_openapi::api::batch::v1::Job;
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use kotoba_operator::crd::{ConditionStatus, ConditionType, KotobaCluster, Role, condition_of, truth_of};
-use kotoba_operator::names::REPLACE_ANNOTATION;
+use kotoba_operator::crd::{ConditionStatus, ConditionType, KotobaCluster, Recovery, Role, condition_of, truth_of};
+use kotoba_operator::names::{ClusterName, REPLACE_ANNOTATION};
 use kube::ResourceExt;
 use kube::api::{DeleteParams, Preconditions};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::disks;
 use super::pods::typed;
@@ -22,7 +23,11 @@ const DELETION_ANNOTATION: &str = "kotoba.dev/deletion-allowed";
 
 pub async fn replace(kubernetes: &Kubernetes, args: &RescueArgs, volume: &mut Volume) -> Result<(), Error> {
     let name = &args.cluster;
-    let Replacement { successor, claims } = match volume.record.replacement.clone() {
+    let Replacement {
+        successor,
+        claims,
+        former_recovery,
+    } = match volume.record.replacement.clone() {
         Some(recorded) => recorded,
         None => record(kubernetes, name, volume).await?,
     };
@@ -46,9 +51,10 @@ pub async fn replace(kubernetes: &Kubernetes, args: &RescueArgs, volume: &mut Vo
         )));
     }
     wait_until_ready(kubernetes, args).await?;
-    // The operator then deletes the job of the restore, whose pod would keep the volume from being deleted.
+    delete_restore_job(kubernetes, args).await?;
+    let bootstrap = former_bootstrap(former_recovery);
     kubernetes
-        .patch::<KotobaCluster>(name, json!({ "spec": { "bootstrap": null } }))
+        .patch::<KotobaCluster>(name, json!({ "spec": { "bootstrap": bootstrap } }))
         .await?;
     volume.record.replacement = None;
     volume.save(kubernetes).await
@@ -60,6 +66,7 @@ async fn record(kubernetes: &Kubernetes, name: &str, volume: &mut Volume) -> Res
     volume.check_is_of(&cluster)?;
     let claims = disks::list(kubernetes, name).await?;
     let replacement = Replacement {
+        former_recovery: cluster.spec.bootstrap.clone().and_then(|bootstrap| bootstrap.recovery),
         successor: successor(cluster, &volume.name(), volume.record.backup.as_deref()),
         claims: BTreeMap::from_iter(
             claims
@@ -171,6 +178,35 @@ async fn delete_unchanged<K: Object>(kubernetes: &Kubernetes, object: &K) -> Res
     }
 }
 
+/// Returns the merge patch that undoes the rescue's own `bootstrap`. A recovery cannot be added later, so a manifest that has one
+/// could not be applied again if the field were removed.
+fn former_bootstrap(recovery: Option<Recovery>) -> Value {
+    let Some(recovery) = recovery else { return Value::Null };
+    let mut patch = json!(recovery);
+    patch["backup"] = json!(recovery.backup);
+    patch["withUsers"] = json!(recovery.with_users.then_some(true));
+    patch["store"]["claimName"] = json!(recovery.store.claim_name);
+    json!({ "recovery": patch })
+}
+
+/// Deletes the job once it has ended. Its pod would keep the volume of the rescue from being deleted.
+async fn delete_restore_job(kubernetes: &Kubernetes, args: &RescueArgs) -> Result<(), Error> {
+    let cluster = ClusterName {
+        namespace: kubernetes.namespace.clone(),
+        name: args.cluster.clone(),
+    };
+    until(args.wait, async || {
+        let Some(job) = kubernetes.get::<Job>(&cluster.restore_job()).await? else {
+            return Ok(Seen::Done(()));
+        };
+        if job.status.as_ref().is_none_or(|status| status.active.unwrap_or(0) == 0) {
+            delete_unchanged(kubernetes, &job).await?;
+        }
+        Ok(Seen::Waiting("deleting the job of the restore".to_owned()))
+    })
+    .await
+}
+
 async fn wait_until_ready(kubernetes: &Kubernetes, args: &RescueArgs) -> Result<(), Error> {
     until(args.wait, async || {
         let conditions = kubernetes
@@ -191,6 +227,17 @@ async fn wait_until_ready(kubernetes: &Kubernetes, args: &RescueArgs) -> Result<
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_former_recovery_replaces_every_field_of_the_rescue() {
+        assert_eq!(former_bootstrap(None), Value::Null);
+        let patch = former_bootstrap(Some(typed(json!({ "store": { "url": "s3://backups/g" } }))));
+        let recovery = &patch["recovery"];
+        assert_eq!(recovery["store"]["url"], "s3://backups/g");
+        for field in ["/backup", "/withUsers", "/store/claimName"] {
+            assert_eq!(recovery.pointer(field), Some(&Value::Null), "{field}");
+        }
+    }
 
     #[test]
     fn the_successor_of_an_open_cluster_is_open_and_replaces_no_member() {

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use k8s_openapi::api::core::v1::PersistentVolumeClaim;
-use kotoba_operator::crd::KotobaCluster;
+use kotoba_operator::crd::{KotobaCluster, Recovery};
 use kotoba_operator::validate::quantity;
 use kube::ResourceExt;
 use serde::{Deserialize, Serialize};
@@ -39,10 +39,13 @@ pub struct Record {
 }
 
 #[derive(Clone, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Replacement {
     pub successor: KotobaCluster,
     /// The uids of the old claims by their names. The new cluster has claims of the same names.
     pub claims: BTreeMap<String, String>,
+    /// The field `bootstrap.recovery` of the old cluster, which the user's manifest may still have.
+    pub former_recovery: Option<Recovery>,
 }
 
 impl Volume {

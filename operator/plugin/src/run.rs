@@ -105,7 +105,7 @@ fn say(out: &mut impl Write, format: Format, says: String) -> Result<(), Error> 
 /// Sentences for people, each with what to do below it.
 fn findings(out: &mut impl Write, format: Format, findings: &[Finding]) -> Result<(), Error> {
     if format == Format::Json {
-        let records: Vec<_> = findings.iter().map(show::finding).collect();
+        let records: Vec<_> = findings.iter().map(Finding::record).collect();
         return Ok(output::records(out, format, &records)?);
     }
     for finding in findings {

@@ -7,7 +7,6 @@ use kotoba_proto::v1::{MemberProgress, MemberState};
 use kube::ResourceExt;
 use serde_json::{Value, json};
 
-use crate::explain::Finding;
 use crate::output::{Record, word};
 
 /// Turns what an outdated status says of the present into "unknown". `ready_pods` is their number now, if that is known.
@@ -199,12 +198,6 @@ pub fn progress(progress: &MemberProgress) -> Record {
         .field("leaders", progress.leaders)
         .field("drained", progress.drained)
         .field("waiting_for", progress.waiting_for.as_str())
-}
-
-pub fn finding(finding: &Finding) -> Record {
-    Record::default()
-        .field("says", finding.says.as_str())
-        .field("to_do", finding.to_do.clone().map_or(Value::Null, Value::from))
 }
 
 #[cfg(test)]

@@ -20,7 +20,7 @@ use kotoba_operator::status::{NOT_CONFIGURED, OPEN_ON_REQUEST, REFUSED, SHARED_N
 use self::live::Live;
 use self::operator::Operator;
 use crate::error::Error;
-use crate::output::word;
+use crate::output::{Record, word};
 use crate::resource::Kubernetes;
 use crate::{rescue, show};
 
@@ -84,6 +84,12 @@ pub(crate) async fn checked_cluster(kubernetes: &Kubernetes, name: &str) -> Resu
 }
 
 impl Finding {
+    pub fn record(&self) -> Record {
+        Record::default()
+            .field("says", self.says.as_str())
+            .field("to_do", self.to_do.clone())
+    }
+
     fn new(says: String, to_do: &str) -> Self {
         Finding {
             says,

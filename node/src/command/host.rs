@@ -112,7 +112,11 @@ pub(super) fn stopped_member(directory: &Path) -> Result<(Assignment, Option<Fil
             "a member runs on {place}: stop it first, or back up its cluster without --from-disk"
         ));
     }
-    let empty = || format!("{place} is an empty disk that belongs to no cluster: leave it out");
+    let empty = || {
+        format!(
+            "{place} is an empty disk that belongs to no cluster: leave it out, or name the data directory of a member"
+        )
+    };
     let is_of_file_system = |entry: io::Result<DirEntry>| entry.is_ok_and(|entry| entry.file_name() == "lost+found");
     if fs::read_dir(directory).is_ok_and(|mut entries| entries.all(is_of_file_system)) {
         return Err(empty());

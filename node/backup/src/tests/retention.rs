@@ -223,7 +223,7 @@ async fn a_backup_that_runs_or_that_no_other_replaces_is_not_deleted() {
     assert!(refusal_to_delete(&store, &old.id).await.contains("is damaged"));
 
     made(&store, restored("new", "c", 1)).await;
-    let refusal = refusal_to_delete(&store, &after_gap.id).await;
+    delete(&store, &after_gap.id, None, false, &()).await.unwrap();
+    let refusal = refusal_to_delete(&store, &old.id).await;
     assert!(refusal.contains("newest archived changes"), "{refusal}");
-    delete(&store, &old.id, None, false, &()).await.unwrap();
 }

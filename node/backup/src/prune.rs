@@ -1,5 +1,5 @@
 //! Deletes old backups. Each cluster and each tag is counted separately, and only after a newer backup was read whole.
-//! A series can go on across a restore, which gives the cluster a new id.
+//! A series can continue across a restore, which gives the cluster a new id.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -115,7 +115,7 @@ fn with_results(
     source: Option<&Source>,
 ) -> KotobaBackupScheduleStatus {
     let mut status = schedule.status.clone().unwrap_or_default();
-    // A failure that was no job's is judged anew.
+    // A failure that did not come from a job is checked again.
     for failure in [&mut status.backup_failure, &mut status.drill_failure] {
         failure.take_if(|failure| status.conditions.iter().any(|condition| condition.message == *failure));
     }

@@ -31,9 +31,8 @@ pub fn refusal(cluster: &ValidatedCluster, observed: &Observed) -> Option<String
     })
 }
 
-/// The image that is named, else the one that was noted when the operator first saw the cluster: an operator that is
-/// installed anew with another default restarts no pod. Not simply the one that runs: the spec may have named that, and
-/// taken it back.
+/// Returns the image of the spec, or else the default that was recorded when the operator first saw the cluster. So an operator
+/// with another default restarts no pod. The running image is only the last choice, because an earlier spec may have named it.
 fn wanted<'a>(cluster: &'a ValidatedCluster, observed: &'a Observed) -> &'a str {
     let running = || observed.stateful_set.as_ref()?.image.as_deref();
     let noted = observed.recorded.default_image.as_deref();

@@ -14,7 +14,7 @@ pub enum Pod<'a> {
     Succeeds(i64),
     /// It makes a backup, and then fails to delete older ones.
     Warns(&'a str),
-    /// It restores a partial backup with this remark.
+    /// The remark with which it restores a partial backup.
     RestoresPartial(&'a str),
 }
 

@@ -37,7 +37,7 @@ impl Live {
         Ok((cluster, live))
     }
 
-    /// Returns why the status cannot be taken for the present state. The text goes on from "because".
+    /// Returns why the status cannot be taken for the present state. The text follows the word "because".
     pub fn outdates(&self, cluster: &KotobaCluster) -> Option<String> {
         if let Operator::Absent(cause) = &self.operator {
             return Some(cause.clone());

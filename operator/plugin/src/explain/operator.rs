@@ -21,7 +21,7 @@ const SECOND_LOOK_AFTER: Duration = Duration::from_secs(5);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Operator {
     Working,
-    /// The text says what was seen, and goes on from "because".
+    /// The text says what was seen, and follows the word "because".
     Absent(String),
     /// The text says what could not be read.
     Unchecked(String),

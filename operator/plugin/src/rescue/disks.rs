@@ -102,7 +102,7 @@ pub async fn copy_all(
             }
             Ok(false) => eprintln!("{name} is left out, because it is empty"),
             Err(Error::Failed(_)) => {}
-            // The copy goes on, and the next run finds it.
+            // The copy continues, and the next run finds it.
             Err(_) => return copied.map(drop),
         }
         job::delete_all::<Job>(kubernetes, &owner).await?;

@@ -34,7 +34,7 @@ pub struct Record {
     /// The id of the backup, and the copies that it was made from.
     pub backup: Option<String>,
     pub sources: Vec<String>,
-    /// This is set before anything is deleted, and removed when the new cluster serves.
+    /// The planned replacement, which is recorded before anything is deleted, and removed when the new cluster serves.
     pub replacement: Option<Replacement>,
 }
 
